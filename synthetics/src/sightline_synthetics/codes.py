@@ -18,7 +18,7 @@ FAILED = Code(
 )
 BROKEN = Code(
     "SYN003",
-    "the run has no answer",
+    "the run is inconclusive",
     "The journey's own code is wrong (`script_error`), or the runner could not work (`runner_fault`). "
     "The run counts as neither good nor bad.",
     fix="Fix the journey at the marked place, or give the runner more CPU and memory.",

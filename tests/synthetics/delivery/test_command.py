@@ -43,4 +43,4 @@ def test_a_missing_or_damaged_spool_is_an_error(path: Path, capsys: pytest.Captu
     assert (run(command), path.exists()) == (2, False)
     path.write_text("no database\n" * 100)
     assert run(command) == 2
-    assert "cannot read the spool" in capsys.readouterr().err
+    assert "cannot read the send queue" in capsys.readouterr().err

@@ -224,7 +224,7 @@ def test_an_unusable_file_hides_no_result_and_is_left_alone(intake: Intake, path
     path.write_text("no database\n" * 100)
     with intake.open(path.parent / name) as outbox:
         add_runs(outbox, 1)
-        assert "cannot use the spool" in outbox.flush().describe()[0]
+        assert "cannot use the send queue" in outbox.flush().describe()[0]
     assert (arrived(intake), path.read_text()) == ((1, 1, 1), "no database\n" * 100)
 
 

@@ -111,7 +111,7 @@ def test_a_passing_run_shows_its_thresholds_and_late_visits(tmp_path: Path) -> N
     run = Run(LoadSettings(rate=2, thresholds=("/: max < 1s",), report=str(tmp_path)), tally)
     write_reports(run, evaluate(run))
     text = as_text(run, evaluate(run))
-    assert "held       p95 <= 1500 ms: 80 ms for all requests\nheld       /: max < 1s: 80 ms for /\n" in text
+    assert "passed     p95 <= 1500 ms: 80 ms for all requests\npassed     /: max < 1s: 80 ms for /\n" in text
     for shown in (text, (tmp_path / "report.html").read_text(), (tmp_path / "report.json").read_text()):
         assert "1 of 2 visits started late, by up to 70 ms" in shown
     assert next(csv.DictReader((tmp_path / "timeline.csv").read_text().split()))["late_visits"] == "1"

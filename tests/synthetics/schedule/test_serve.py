@@ -147,7 +147,7 @@ def test_kill_and_restart_double_nothing(
     found = {slot["journey"]: (slot["state"], slot["cause"]) for slot in json.loads(capsys.readouterr().out)["data"]}
     assert found == {"held": ("interrupted", None), "quick": ("ran", "passed"), "added": ("ran", "passed")}
     assert run(["journeys", "slots", f"--state={stage.folder / 'a'}", "--only=interrupted"]) == 0
-    assert re.fullmatch(r"SLOT .*\n\S+Z +held +local +interrupted .* its runner was killed\n", capsys.readouterr().out)
+    assert re.fullmatch(r"DUE .*\n\S+Z +held +local +interrupted .* its runner was killed\n", capsys.readouterr().out)
 
 
 @pytest.mark.costly

@@ -78,7 +78,7 @@ def compile_tests(
 ) -> int:
     """Compile journeys and probes to tests of Datadog Synthetics. Each journey is run once.
 
-    Exit code 1 if the target failed or a test was refused, else 2 if a run has no answer or a file has errors, and 3
+    Exit code 1 if the target failed or a test was refused, else 2 if a run is inconclusive or a file has errors, and 3
     if there is nothing to write.
     """
     catalog = options.read_catalog(directory)

@@ -77,7 +77,7 @@ _SECRET = _name("a-z0-9", 253, ".-")
     type=_Matching("size", "[1-9][0-9]{0,5}[MGT]i?", "use a size such as 5Gi"),
     default="5Gi",
     show_default=True,
-    help="Volume of each runner, for spool and evidence.",
+    help="Volume of each runner, for its send queue and evidence.",
 )
 def kubernetes(
     *,
@@ -103,7 +103,7 @@ def kubernetes(
     NAMES are those to run; default: all. Exit code 2 if a file has errors, 3 if nothing would run.
     """
     if replicas > 1 and not database_secret:
-        why = "each would run every slot"
+        why = "each would make every scheduled run"
         raise SightlineError("several runners need PostgreSQL", why=why, help="use --database-secret NAME")
     options.check_location(location)
     environment = _read_variables(variables)

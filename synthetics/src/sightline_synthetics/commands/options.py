@@ -47,7 +47,7 @@ state_option = click.option(
     envvar="SIGHTLINE_JOURNEYS_STATE",
     show_default=True,
     show_envvar=True,
-    help="Directory of slots, spool, evidence and logins.",
+    help="Directory of the schedule, the send queue, evidence and logins.",
 )
 database_option = click.option(
     "--database",
@@ -55,7 +55,7 @@ database_option = click.option(
     metavar="URL",
     envvar=DATABASE_VARIABLE,
     show_envvar=True,
-    help="PostgreSQL for the slots of several runners. Default: SQLite in --state.",
+    help="PostgreSQL for the shared schedule of several runners. Default: SQLite in --state.",
 )
 browsers_option = click.option(
     "--browsers", type=click.IntRange(1, 64), default=2, show_default=True, help="Journeys that may run at once."

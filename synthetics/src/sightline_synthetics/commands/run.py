@@ -156,7 +156,9 @@ def _sending(environ: Mapping[str, str]) -> Iterator[Callable[[Check, RunResult]
             for line in report.describe():
                 Console.detect().warn(line)
             if report.waiting:
-                Console.detect().warn("these results are discarded; only `sightline journeys serve` keeps its spool")
+                Console.detect().warn(
+                    "these results are discarded; only `sightline journeys serve` keeps them to send later"
+                )
 
 
 def _print_summary(results: Sequence[RunResult], findings: Sequence[Diagnostic], console: Console) -> None:

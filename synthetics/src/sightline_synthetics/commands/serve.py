@@ -46,9 +46,9 @@ from sightline_synthetics.commands import options
     type=DurationOption(least_s=3600),
     default="7d",
     show_default=True,
-    help="Delete slots after this time.",
+    help="Delete the records of scheduled runs after this time.",
 )
-@click.option("--json", "as_json", is_flag=True, help="Print a line of JSON for each slot.")
+@click.option("--json", "as_json", is_flag=True, help="Print a line of JSON for each scheduled run.")
 def serve(
     *,
     names: tuple[str, ...],
@@ -70,6 +70,8 @@ def serve(
     """Run journeys and probes on their schedules, until stopped.
 
     NAMES are those to run; default: all. Edits to the directory apply without a restart.
+
+    Exit code 0 after SIGTERM, 130 after Ctrl-C, 3 if no check was selected, 2 if errors leave none to run.
     """
     require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
     from sightline_synthetics.catalog import find_directory

@@ -25,17 +25,17 @@ from sightline_synthetics.schedule.slots import State
 @click.argument("names", nargs=-1)
 @options.state_option
 @options.database_option
-@click.option("--location", "locations", multiple=True, help="Only slots of this location; repeatable.")
+@click.option("--location", "locations", multiple=True, help="Only those of this location; repeatable.")
 @click.option(
     "--only",
     "states",
     multiple=True,
     type=click.Choice([state.value for state in State]),
-    help="Only slots in this state; repeatable.",
+    help="Only those in this state; repeatable.",
 )
-@click.option("--since", "since_s", type=DurationOption(), help="Only slots of this time until now, such as 2h.")
+@click.option("--since", "since_s", type=DurationOption(), help="Only those of this time until now, such as 2h.")
 @click.option(
-    "--limit", type=click.IntRange(0, 10**9), default=100, show_default=True, help="Only the latest slots; 0 for all."
+    "--limit", type=click.IntRange(0, 10**9), default=100, show_default=True, help="Only the latest; 0 for all."
 )
 @options.json_option
 def slots(
@@ -49,9 +49,13 @@ def slots(
     limit: int,
     as_json: bool,
 ) -> int:
-    """Show what became of each slot of the schedule.
+    """List scheduled runs, and why any were skipped.
 
-    NAMES are journeys and probes; default: all. Exit code 3 if there are no slots.
+    A slot is one scheduled run of a journey or probe at a location. It is skipped as `overlap` if the previous run
+    had not ended, as `maintenance` in a maintenance window, as `missed` if no browser, runner or database was
+    available in its interval, and as `interrupted` if its runner stopped during the run. It is not repeated.
+
+    NAMES are journeys and probes; default: all. Exit code 3 if there are no scheduled runs.
     """
     require_extra("browser", "sqlalchemy", what="a schedule")
     from sightline_synthetics.schedule.database import Storage, parse_url
@@ -75,7 +79,7 @@ def slots(
         console.out_lines("\n".join(output.tabulate_slots(recorded)))
         counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in recorded).most_common())
         hint = "; --limit 0 shows all" if len(recorded) == limit else ""
-        console.note(f"{count_of(len(recorded), 'slot')}: {counts}{hint}")
+        console.note(f"{count_of(len(recorded), 'scheduled run')}: {counts}{hint}")
     else:
-        console.note("no slots")
+        console.note("no scheduled runs")
     return ExitCode.OK if recorded else ExitCode.NOTHING

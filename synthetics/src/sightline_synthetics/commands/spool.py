@@ -20,7 +20,12 @@ from sightline_synthetics.commands import options
 @click.option("--limit", type=click.IntRange(0, 10**9), default=20, show_default=True, help="Items to list; 0 for all.")
 @options.json_option
 def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
-    """Show the results that wait for the intake, and those that stay local.
+    """Show the results that a runner has not sent.
+
+    The spool is the runner's send queue. Its items are `waiting` or `sending`, or were given up: `expired` (too old
+    for Datadog), `rejected` (the intake answered 400 or 413, or an evidence file is gone or too large), `unconfirmed`
+    (a duration or event that may have arrived, and would count twice) or `dropped` (the queue was full). Those that
+    were given up are listed for seven days; then only their totals remain.
 
     Exit code 1 if there are any.
     """
@@ -29,7 +34,9 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
 
     path, console = state / SPOOL, Console.detect()
     if not path.is_file():
-        raise SightlineError("spool not found", where=str(path), help="use the --state of `sightline journeys serve`")
+        raise SightlineError(
+            "send queue not found", where=str(path), help="use the --state of `sightline journeys serve`"
+        )
     if flush:
         with Outbox.open(path, os.environ, gauges=False) as outbox:
             report = outbox.flush(final=True)

@@ -67,4 +67,4 @@ def read_backlog(path: Path, limit: int | None) -> Backlog:
             return Backlog(tuple(spool.count()), tuple(items[:limit]), limit is not None and len(items) > limit)
     except (sqlite3.Error, OSError) as error:
         fix = "if the file is damaged, move it away; the runner creates a new one"
-        raise SightlineError("cannot read the spool", where=str(path), why=str(error), help=fix) from None
+        raise SightlineError("cannot read the send queue", where=str(path), why=str(error), help=fix) from None

@@ -12,7 +12,7 @@ MEANINGS = {
     State.EXPIRED: "too old for the intake, kept locally",
     State.REJECTED: "rejected by the intake, kept locally",
     State.UNCONFIRMED: "sent without a response and not repeated, kept locally",
-    State.DROPPED: "deleted unsent because the spool was full",
+    State.DROPPED: "deleted unsent because the send queue was full",
 }
 
 

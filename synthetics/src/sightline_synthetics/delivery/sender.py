@@ -54,7 +54,7 @@ class Sender:
         """Why items wait."""
         distinct = dict.fromkeys(route.problem for route in self._routes.values() if route.problem)
         return [
-            *(f"results wait in the spool: {problem}" for problem in distinct),
+            *(f"results wait in the send queue: {problem}" for problem in distinct),
             *filter(None, [self._gauge_problem]),
         ]
 

@@ -230,7 +230,7 @@ def _connect(path: Path | None) -> tuple[sqlite3.Connection, str]:
     if version > VERSION:
         connection.close()
         raise SightlineError(
-            "the spool is from a later release of Sightline",
+            "the send queue is from a later release of Sightline",
             where=str(path),
             why=f"it has version {version}; this release reads version {VERSION}",
             help="upgrade Sightline, or use another file",

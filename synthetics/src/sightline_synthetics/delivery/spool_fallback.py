@@ -55,7 +55,7 @@ class Storage:
             yield
         except (sqlite3.Error, OSError) as error:
             why = error.strerror if isinstance(error, OSError) else error
-            self.problem = f"cannot use the spool {self._path} ({why}): results wait in memory, not beyond the exit"
+            self.problem = f"cannot use the send queue {self._path} ({why}): results wait in memory until the exit"
 
     def add(self, build: Callable[[str], Sequence[Item]], records: Sequence[HealthRecord]) -> None:
         """Store the items that `build` returns for the ID of a spool."""

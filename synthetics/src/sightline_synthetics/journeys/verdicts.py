@@ -1,4 +1,8 @@
-"""Decides who is at fault: the target, the runner or the journey's code."""
+"""Decides who is at fault: the target, the runner or the journey's code.
+
+A runner that is suspended or overloaded is excused for a timeout, unless the page is still wrong at a second look.
+A run that never visited the target says nothing about it, whether or not its assertions passed.
+"""
 
 from __future__ import annotations
 

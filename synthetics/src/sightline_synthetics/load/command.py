@@ -79,7 +79,8 @@ def load() -> None:
     type=click.Choice(list(SHAPES)),
     default=_DEFAULT.shape,
     show_default=True,
-    help="The course of the rate; --rate is its peak.",
+    help="The course of the rate over --for; --rate is its peak. ramp rises during the first 80% of the time. "
+    "spike runs at a fifth, and at the peak in the middle 20%. soak rises in the first 5%, and falls in the last 5%.",
 )
 @click.option(
     "--for", "duration", type=DurationOption(0.001), help="Duration, such as 90s or 10m. Default: until interrupted."
@@ -134,7 +135,12 @@ def load() -> None:
     metavar="RULE",
     help="Allow an expected redirect, such as 'GET /latest -> /posts/*'. Repeatable.",
 )
-@click.option("--abort-on-fail", is_flag=True, help="End the run as soon as a threshold is clearly exceeded.")
+@click.option(
+    "--abort-on-fail",
+    is_flag=True,
+    help="End the run once failed, slow or missed requests exceed the allowed number by 10, and by 3 times that "
+    "number's square root. A limit on the mean needs 100 requests, and one on max a single one.",
+)
 @click.option("--abort-after", type=DurationOption(0), help="Earliest end by --abort-on-fail. Default: 10s.")
 @click.option("--slo", "slos", multiple=True, type=_EXISTING, metavar="SPEC", help="Thresholds from SLOs. Repeatable.")
 @click.option("--slo-service", metavar="NAME", help="The target's service, if the SLOs are about several.")

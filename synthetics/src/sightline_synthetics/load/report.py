@@ -125,7 +125,7 @@ def list_checks(run: Run, verdict: Verdict) -> list[dict[str, str]]:
             "endpoint": check.endpoint or "all requests",
             "measured": "nothing" if check.measured is None else check.limit.format_value(check.measured),
             "set_by": check.limit.set_by,
-            "result": "failed" if check.reason else "held",
+            "result": "failed" if check.reason else "passed",
         }
         for check in (*check_overall(run), *verdict.checks)
     ]
@@ -145,7 +145,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
     """Return the report as text."""
     outcome, settings = verdict.outcome, run.settings
     times = f"p50 {format_ms(outcome.p50_ms)}, p95 {format_ms(outcome.p95_ms)}, p99 {format_ms(outcome.p99_ms)}"
-    held = [row for row in list_checks(run, verdict) if row["result"] == "held"]
+    passed = [row for row in list_checks(run, verdict) if row["result"] == "passed"]
     redirects = [f"{count} x {endpoint}{ARROW}{ended}" for endpoint, ended, count, _ in run.tally.redirects.rank()]
     lines = [
         *_tabulate_endpoints(run),
@@ -159,7 +159,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
         ),
         *_label("redirect", redirects),
         *([f"reports    {settings.report}"] if settings.report else []),
-        *_label("held", ["{threshold}: {measured} for {endpoint}".format_map(row) for row in held]),
+        *_label("passed", ["{threshold}: {measured} for {endpoint}".format_map(row) for row in passed]),
         *_label("note", list(verdict.notes)),
         *(f"{'failed' if reason in verdict.exceeded else 'problem':<11}{reason}" for reason in verdict.reasons),
         f"result     {name_result(verdict)}",
@@ -169,7 +169,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
 
 def name_result(verdict: Verdict) -> str:
     """Return the verdict in a word or two."""
-    return {0: "passed", 1: "failed", 2: "no answer", 3: "nothing sent", 130: "interrupted"}[verdict.code]
+    return {0: "passed", 1: "failed", 2: "inconclusive", 3: "nothing sent", 130: "interrupted"}[verdict.code]
 
 
 def _label(label: str, lines: list[str]) -> list[str]:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
-from sightline_core.spec import Each, Parsed, Pattern, Range, spec_class
+from sightline_core.spec import Doc, Each, Parsed, Pattern, Range, spec_class
 from sightline_synthetics import check_model
 from sightline_synthetics.probes import value_parsers
 
@@ -28,80 +28,92 @@ Port = Annotated[int, Parsed(value_parsers.parse_port, scalars=json.dumps)]
 Status = Annotated[int, Parsed(value_parsers.parse_status, scalars=json.dumps)]
 Template = Annotated[str, Parsed(value_parsers.parse_template)]
 Header = Annotated[str, Parsed(value_parsers.parse_header)]
+CaFile = Annotated[FileName, Doc("A PEM file. Only its CAs are trusted, not the system's.")]
+Server = Annotated[Host, Doc("Default: the host of the target.")]
 
 
 @spec_class
 class ClientCertificate:
     """The PEM files with which a probe identifies itself."""
 
-    cert_file: FileName
-    key_file: FileName
+    cert_file: Annotated[FileName, Doc("A PEM file. It is read again for each run.")]
+    key_file: Annotated[FileName, Doc("A PEM file without a password.")]
 
 
 @spec_class
 class HttpExpectation:
     """What a response must have."""
 
-    status: Status | Annotated[tuple[Status, ...], Range(least=1)] = ()
-    contains: Filled | tuple[Filled, ...] = ()
-    matches: Annotated[str, Parsed(value_parsers.parse_pattern)] = ""
-    json: Mapping[str, Any] = field(default_factory=dict)
-    headers: Mapping[str, str] = field(default_factory=dict)
+    status: Annotated[Status | Annotated[tuple[Status, ...], Range(least=1)], Doc("Default: any 2xx.")] = ()
+    contains: Annotated[Filled | tuple[Filled, ...], Doc("Texts that the body must contain.")] = ()
+    matches: Annotated[str, Parsed(value_parsers.parse_pattern), Doc("A Python regular expression for the body.")] = ""
+    json: Annotated[
+        Mapping[str, Any],
+        Doc('Values of the body by their path, such as a.b, items[-1] or labels["app.name"]. It may begin with `$.`.'),
+    ] = field(default_factory=dict)
+    headers: Annotated[Mapping[str, str], Doc("Texts that these headers must contain.")] = field(default_factory=dict)
 
 
 @spec_class
 class Http:
-    """See `HttpProbe`."""
+    """Sends a request and checks the response. A slow request is sent again, so it must be safe to repeat."""
 
-    url: Annotated[str, Parsed(value_parsers.parse_url)]
+    url: Annotated[str, Parsed(value_parsers.parse_url), Doc("A URL, or a path that is appended to the target.")]
     method: Literal["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"] = "GET"
-    headers: Mapping[str, Header] = field(default_factory=dict)
-    body: Template | None = None
-    follow_redirects: bool = True
-    ca_file: FileName = ""
+    headers: Annotated[
+        Mapping[str, Header],
+        Doc("Compression is asked for only if you set Accept-Encoding. For br and zstd, install urllib3[brotli,zstd]."),
+    ] = field(default_factory=dict)
+    body: Annotated[Template | None, Doc("Sent as application/json if it is JSON, else as text/plain.")] = None
+    follow_redirects: Annotated[bool, Doc("Follows up to 10, but none whose status is in `expect.status`.")] = True
+    ca_file: CaFile = ""
     client_certificate: ClientCertificate | None = None
     expect: HttpExpectation = field(default_factory=HttpExpectation)
 
 
 @spec_class
 class Tls:
-    """See `TlsProbe`."""
+    """Checks that a certificate chain is trusted, is valid for the host, and does not expire soon."""
 
-    host: Host = ""
-    port: Port = 0
-    server_name: Host = ""
-    min_days: Annotated[int, Range(least=0)] = 14
-    ca_file: FileName = ""
+    host: Server = ""
+    port: Annotated[Port, Doc("Default: 443, or without `host` the port of the target.")] = 0
+    server_name: Annotated[Host, Doc("The name for which the certificate must be valid. Default: the host.")] = ""
+    min_days: Annotated[int, Range(least=0), Doc("How long each certificate of the chain must still last.")] = 14
+    ca_file: CaFile = ""
     client_certificate: ClientCertificate | None = None
 
 
 @spec_class
 class Dns:
-    """See `DnsProbe`."""
+    """Checks that a name has a record of a type."""
 
-    host: Host = ""
+    host: Annotated[Host, Doc("The name to look up, or for PTR an address. Default: the host of the target.")] = ""
     type: Literal["A", "AAAA", "CAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] = "A"
-    resolver: Annotated[tuple[str, int], Parsed(value_parsers.parse_resolver)] = ("", 53)
-    expect: Filled | tuple[Filled, ...] = ()
+    resolver: Annotated[
+        tuple[str, int],
+        Parsed(value_parsers.parse_resolver),
+        Doc("An IP address with an optional port. Default: the system's. Search domains and /etc/hosts are ignored."),
+    ] = ("", 53)
+    expect: Annotated[Filled | tuple[Filled, ...], Doc("Records that the answer must include.")] = ()
 
 
 @spec_class
 class Tcp:
-    """See `TcpProbe`."""
+    """Connects to a port, and can send a text and check the reply."""
 
-    host: Host = ""
-    port: Port = 0
-    send: Template = ""
-    expect: Filled = ""
+    host: Server = ""
+    port: Annotated[Port, Doc("Required with `host`. Default: the port of the target.")] = 0
+    send: Annotated[Template, Doc("A text to send after connecting.")] = ""
+    expect: Annotated[Filled, Doc("A text that the first 64 KiB of the reply must contain.")] = ""
 
 
 @spec_class
 class Heartbeat:
-    """See `HeartbeatProbe`."""
+    """Fails if a job has not called the runner's /heartbeats/NAME for `period` plus `grace`."""
 
-    period: Period
-    grace: Delay = 60
-    token_secret: SecretName = ""
+    period: Annotated[Period, Doc("How often the job runs.")]
+    grace: Annotated[Delay, Doc("How late a beat may be.")] = 60
+    token_secret: Annotated[SecretName, Doc("The name of the secret that the job must send as its token.")] = ""
 
 
 @spec_class
@@ -110,16 +122,16 @@ class Entry:
 
     ONE_OF: ClassVar = ("http", "tls", "dns", "tcp", "heartbeat")
 
-    name: Name
-    summary: str = ""
-    every: Interval = 60
-    budget: Wait = 10.0
-    max_latency: Wait | None = None
-    target: Link = ""
-    tags: tuple[Tag, ...] = ()
-    locations: tuple[Name, ...] = ()
-    owner: str = ""
-    runbook: Link = ""
+    name: Annotated[Name, Doc("No other journey or probe may have it.")]
+    summary: Annotated[str, Doc("What users need the service for. The alert quotes it to say what is broken.")] = ""
+    every: Annotated[Interval, Doc("How often it runs.")] = 60
+    budget: Annotated[Wait, Doc("The time after which a try is cut off.")] = 10.0
+    max_latency: Annotated[Wait | None, Doc("A try fails if it takes longer, from DNS to the last byte.")] = None
+    target: Annotated[Link, Doc("The site's URL, unless --target, a full `url` or a `host` gives one.")] = ""
+    tags: Annotated[tuple[Tag, ...], Doc("For --tag and maintenance windows. Its monitors get them too.")] = ()
+    locations: Annotated[tuple[Name, ...], Doc("Only runners with such a --location run it. Default: all.")] = ()
+    owner: Annotated[str, Doc("Shown in alerts. A handle, such as @slack-web, is also notified.")] = ""
+    runbook: Annotated[Link, Doc("A URL that alerts show.")] = ""
     http: Http | None = None
     tls: Tls | None = None
     dns: Dns | None = None

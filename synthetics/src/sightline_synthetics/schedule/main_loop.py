@@ -105,7 +105,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         service.configure(plan)
         if settings.listen is not None:
             console.note(f"listening on {stack.enter_context(listening(settings.listen, service))}")
-        console.note(f"serving {_summarise(plan)} at `{run.location}` as {name}; slots in {storage.name}")
+        console.note(f"serving {_summarise(plan)} at `{run.location}` as {name}; schedule in {storage.name}")
         _warn_of_setup(plan, settings, console)
         stack.callback(service.stop, settings.grace_s)
         service.start()

@@ -106,28 +106,44 @@ _Moment = Annotated[dt.datetime | None, Parsed(_parse_moment, help=_MOMENT_HELP)
 
 @spec_class
 class WindowSpec:
-    """A window in the file."""
+    """A time in which no run starts: a single one with `start`, or a recurring one with `at`."""
 
     ONE_OF: ClassVar = ("start", "at")
     name: _Name
-    start: Annotated[_Moment, Doc("The start of a single window.")] = None
+    start: Annotated[_Moment, Doc("The start of a single window. An offset, as +01:00, overrides `timezone`.")] = None
     end: Annotated[_Moment, Doc("Its end, instead of `duration`.")] = None
-    at: Annotated[_Time, Doc("The start of a recurring window.")] = None
-    duration: Annotated[int | None, Parsed(_parse_duration, help=_DURATION_HELP)] = None
-    days: Annotated[tuple[Annotated[int, Parsed(_parse_day)], ...], Range(least=1)] = ()
-    days_of_month: Annotated[tuple[int, ...], Range(least=1)] = ()
-    timezone: Annotated[dt.tzinfo, Parsed(_parse_zone)] = dt.UTC
-    # An empty list is refused, because it would stop every check.
-    journeys: Annotated[tuple[_Name, ...], Range(least=1)] = ()
-    tags: Annotated[
-        tuple[Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)], ...], Range(least=1)
+    at: Annotated[_Time, Doc("The time of day at which a recurring window starts: daily, unless days are given.")] = (
+        None
+    )
+    duration: Annotated[
+        int | None,
+        Parsed(_parse_duration, help=_DURATION_HELP),
+        Doc("Elapsed time. A recurring window lasts at most 31 days."),
+    ] = None
+    days: Annotated[tuple[Annotated[int, Parsed(_parse_day)], ...], Range(least=1), Doc("Such as monday or mon.")] = ()
+    days_of_month: Annotated[
+        tuple[int, ...], Range(least=1), Doc("1 to 31, or -1 for the last. With `days`, a day must match both.")
     ] = ()
-    locations: Annotated[tuple[_Name, ...], Range(least=1)] = ()
+    timezone: Annotated[
+        dt.tzinfo,
+        Parsed(_parse_zone),
+        Doc("An IANA name. If summer time repeats a start, the first counts. A skipped start comes an hour later."),
+    ] = dt.UTC
+    # An empty list is refused, because it would stop every check.
+    journeys: Annotated[
+        tuple[_Name, ...], Range(least=1), Doc("The journeys and probes that pause. Default: all.")
+    ] = ()
+    tags: Annotated[
+        tuple[Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)], ...],
+        Range(least=1),
+        Doc("Only checks with one of these tags pause. A check must also match `journeys` and `locations`."),
+    ] = ()
+    locations: Annotated[tuple[_Name, ...], Range(least=1), Doc("Where the checks pause. Default: everywhere.")] = ()
 
 
 @spec_class
 class MaintenanceSpec:
-    """The file."""
+    """The file `maintenance.yaml`, beside the journeys."""
 
     windows: tuple[WindowSpec, ...] = ()
 

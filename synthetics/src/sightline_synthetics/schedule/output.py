@@ -26,13 +26,13 @@ def format_run(slot: Slot, result: RunResult) -> str:
 
 def format_skipped(slots: Sequence[Slot]) -> str:
     """Return one line for consecutive slots that did not run for the same reason."""
-    several = f"{len(slots)} slots until {format_timestamp(slots[-1].time)}: " if len(slots) > 1 else ""
+    several = f"{len(slots)} runs until {format_timestamp(slots[-1].time)}: " if len(slots) > 1 else ""
     return f"{_begin(slots[0].time, slots[0], slots[0].state)} {several}{slots[0].note}"
 
 
 def tabulate_slots(slots: Sequence[Slot]) -> list[str]:
     """Return the lines of a table with a header."""
-    rows = [("SLOT", "JOURNEY", "LOCATION", "STATE", "CAUSE", "DELAY", "RUNNER", "RUN OR REASON")]
+    rows = [("DUE", "JOURNEY", "LOCATION", "STATE", "CAUSE", "DELAY", "RUNNER", "RUN OR REASON")]
     for slot in slots:
         delay = "-" if slot.started_at is None else f"{slot.started_at - slot.time:.1f}s"
         last = (slot.run_id or "") if slot.state is State.RAN else slot.note
