@@ -53,7 +53,9 @@ def test_a_guard_is_validated_with_existing_alerts_before_it_is_pushed(cli, api)
 def test_a_refused_guard_is_named_and_the_summary_names_nothing(cli, api):
     refuse_composites(api)
     assert "remove `guard`" in cli("push --yes", 1).text
-    assert "sightline push" not in cli("doctor", 1).out
+    output = cli("doctor", 1).out
+    assert f"FAIL validation: a monitor of the kind `{COMPOSITE}` is refused, so a push would fail" in output
+    assert "sightline push" not in output
     for option in ("", "--json"):
         summary = cli(f"doctor --summary {option}", 1).text
         assert f"`{COMPOSITE}` is refused" in summary
@@ -91,6 +93,10 @@ def test_each_form_of_query_is_tried(cli, api, backend):
     wait_until(lambda: series["metric"] in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
     api.before = lambda _, __, path: Said(400, {"errors": ["no"]}, {}) if "%3C%3D3600" in path else None
     output = cli("doctor", None).out
-    assert "ok   assumption: a rollup by the minute works; the newest point is" in output
-    assert "warn assumption: a threshold on a distribution is refused" in output
-    assert "?    assumption: a grouping by span.kind is accepted, but gives no data" in output
+    assert "ok   test query: a rollup by the minute works; the newest point is" in output
+    assert "warn test query: a threshold on a distribution is refused" in output
+    assert "?    test query: a grouping by span.kind is accepted, but gives no data" in output
+    assert "assumption" not in output
+    (verdict,) = find(cli, "a threshold on a distribution")
+    assert (verdict["subject"], verdict["message"]) == ("assumption", "a threshold on a distribution is refused")
+    assert verdict.keys() == {"state", "subject", "message", "help", "where"}

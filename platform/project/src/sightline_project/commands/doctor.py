@@ -1,15 +1,14 @@
 """Check that a page would reach somebody.
 
 Names muted alerts, unknown handles and queries without data, and checks the site, keys, permissions, extras and
-programs. In Prometheus, checks that the rules are loaded, current and healthy. Tries what Sightline assumes about
-Datadog, and each request that an investigation needs. Nothing is written. Exit code 1 if a check fails.
+programs. In Prometheus, checks that the rules are loaded, current and healthy. Lets Datadog validate one monitor of
+each kind, and tries the queries and requests that Sightline needs. Nothing is written. Exit code 1 if a check fails.
 """
 
 from __future__ import annotations
 
 import time
 from collections import Counter
-from dataclasses import asdict
 
 import click
 
@@ -26,6 +25,7 @@ _LABELS = {
     "warning": ("warn", "yellow"),
     "unknown": ("?   ", "yellow"),
 }
+_JSON_FIELDS = ("state", "subject", "message", "help", "where")
 
 
 @click.command("doctor", help=__doc__)
@@ -45,10 +45,13 @@ def command(env: str | None, since: float, *, as_json: bool, read_only: bool = F
     if summary:
         verdicts = summarize(verdicts)
     if as_json:
-        console.out(dumps(envelope([asdict(verdict) for verdict in verdicts])), end="")
+        console.out(
+            dumps(envelope([{name: getattr(each, name) for name in _JSON_FIELDS} for each in verdicts])), end=""
+        )
     else:
         for verdict in verdicts:
-            console.out(f"{console.paint(*_LABELS[verdict.state], product=True)} {verdict.subject}: {verdict.message}")
+            line = verdict.line or f"{verdict.subject}: {verdict.message}"
+            console.out(f"{console.paint(*_LABELS[verdict.state], product=True)} {line}")
             for label, text in (("-->", verdict.where), ("= help:", verdict.help)):
                 if text and verdict.state != "ok":
                     console.out(f"       {label} {text}")

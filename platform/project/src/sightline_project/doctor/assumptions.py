@@ -46,18 +46,19 @@ _REPORT_IT = "please report this, with the output of `sightline doctor --summary
 def check_assumptions(reader: Reader, documents: Sequence[Document]) -> Iterator[Verdict]:
     """Yield the verdicts on tag policies, kinds of monitors, forms of queries, and the evaluator."""
     declared = [document for document in documents if document.kind is Kind.MONITOR]
-    checks = {
-        "tag policies": _check_policies(reader.transport, declared),
-        "monitors and the evaluator": _check_with_existing(reader, documents),
-        "forms of queries": _check_query_forms(reader),
-    }
-    for name, check in checks.items():
+    checks = (
+        ("tag policies", "tag policy", _check_policies(reader.transport, declared)),
+        ("monitors and the evaluator", "validation and replay", _check_with_existing(reader, documents)),
+        ("forms of queries", "test query", _check_query_forms(reader)),
+    )
+    for name, label, check in checks:
         try:
-            yield from check
-        except SightlineError as error:
-            yield Verdict("unknown", SUBJECT, f"{name}: a request failed", f"{error.message}: {error.why}")
-        except UnreadError as error:
-            yield Verdict("unknown", SUBJECT, f"{name}: a request failed", str(error))
+            for verdict in check:
+                yield verdict if verdict.line else replace(verdict, line=f"{label}: {verdict.message}")
+        except (SightlineError, UnreadError) as error:
+            why = str(error) if isinstance(error, UnreadError) else f"{error.message}: {error.why}"
+            line = f"{label}: not checked, because a request failed"
+            yield Verdict("unknown", SUBJECT, f"{name}: a request failed", why, line=line)
 
 
 def _check_policies(transport: Transport, monitors: Sequence[Document]) -> Iterator[Verdict]:
@@ -86,7 +87,9 @@ def _check_with_existing(reader: Reader, documents: Sequence[Document]) -> Itera
         if document.kind is Kind.MONITOR and not any(metric in str(document.body.get("query")) for metric in metrics)
     ]
     for kind, alike in group_by(monitors, lambda monitor: _name_kind(monitor, index)).items():
-        yield _validate(reader.transport, kind, alike, existing)
+        verdict = _validate(reader.transport, kind, alike, existing)
+        outcome = ", so a push would fail" if verdict.state == "failed" else ""
+        yield replace(verdict, line=f"validation: {verdict.message}{outcome}")
     yield _check_evaluator(reader, existing)
 
 
@@ -150,21 +153,25 @@ def _check_evaluator(reader: Reader, existing: Sequence[_Body]) -> Verdict:
     counts = Counter(result.agreement for result in replays)
     compared = counts[Agreement.AGREED] + counts[Agreement.DISAGREED]
     if not compared:
-        return Verdict("unknown", SUBJECT, "the evaluator: no recent trigger of a metric monitor could be replayed")
-    message = (
-        f"the evaluator agrees on the last trigger of {counts[Agreement.AGREED]} of {count_of(compared, 'monitor')}"
-    )
+        line = "replay: found no recent alert with which to check that tests of monitors alert as Datadog does"
+        message = "the evaluator: no recent trigger of a metric monitor could be replayed"
+        return Verdict("unknown", SUBJECT, message, line=line)
+    share = f"{counts[Agreement.AGREED]} of {count_of(compared, 'monitor')}"
+    message = f"the evaluator agrees on the last trigger of {share}"
+    line = f"replay: Sightline reproduced the last alert of {share} from their data"
     for body, result in zip(monitors, replays, strict=True):
         if result.agreement is Agreement.DISAGREED:
-            return Verdict("warning", SUBJECT, message, f"{result.text}; {_REPORT_IT}", f"monitor {body['id']}")
-    return Verdict("ok", SUBJECT, message)
+            line += ", so tests of monitors may not alert as Datadog does"
+            return Verdict("warning", SUBJECT, message, f"{result.text}; {_REPORT_IT}", f"monitor {body['id']}", line)
+    return Verdict("ok", SUBJECT, message, line=line)
 
 
 def _check_query_forms(reader: Reader) -> Iterator[Verdict]:
     names = reader.list_metrics(DAY_S)
     metrics = [name.removesuffix(".hits") for name in names if name.startswith("trace.") and name.endswith(".hits")]
     if not metrics:
-        yield Verdict("unknown", SUBJECT, "forms of queries: there is no trace metric to try them on")
+        line = "test query: there is no trace metric on which to try the queries that Sightline sends"
+        yield Verdict("unknown", SUBJECT, "forms of queries: there is no trace metric to try them on", line=line)
         return
     metric = min(metrics, key=lambda name: rank_operation("", name.removeprefix("trace.")) is None)
     hits = f"sum:{metric}.hits{{*}}"
@@ -185,7 +192,8 @@ def _try_form(reader: Reader, form: str, queries: Sequence[str], step_s: int) ->
     if isinstance(failure := results[0], Failed):
         if not failure.refused:
             raise failure.as_error("query metrics")
-        return Verdict("warning", SUBJECT, f"{form} is refused", f"{failure.reason}; {_REPORT_IT}")
+        line = f"test query: {form} is refused, so SLOs and commands that need one will fail"
+        return Verdict("warning", SUBJECT, f"{form} is refused", f"{failure.reason}; {_REPORT_IT}", line=line)
     found = [result for result in results if isinstance(result, Data)]
     if len(found) < len(queries) or all("N/A" in line.tags.values() for line in found[0].lines):
         return Verdict("unknown", SUBJECT, f"{form} is accepted, but gives no data")

@@ -1,4 +1,8 @@
-"""Finds the monitors whose points arrive later than they wait, so that their shortest window is empty."""
+"""Finds the monitors whose points arrive later than they wait, so that their shortest window is empty.
+
+The newest point of a rare event is old without being late. So a query is left alone if it has few points, if its age
+is at most twice its longest recent pause, or if the interval at which it is sent explains the age.
+"""
 
 from __future__ import annotations
 

@@ -150,7 +150,7 @@ def _check_target(
         yield Verdict.of("data", error)
     if alerts is not None:
         yield from PageCheck(transport, Directory(None if is_backend else transport), period[1]).run(alerts, tell)
-    tell("trying assumptions and endpoints")
+    tell("trying monitors, queries and endpoints")
     try:
         yield from check_assumptions(reader, [own for own in documents if not isinstance(own, ExternalDocument)])
         yield from check_endpoints(transport, _find_env(documents), period[1])

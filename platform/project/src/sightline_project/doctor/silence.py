@@ -1,4 +1,10 @@
-"""Decides whether a metric query without recent points is dead, or only counts something that has not happened."""
+"""Decides whether a metric query without recent points is dead, or only counts something that has not happened.
+
+A silent query is dead if a similar name began when it stopped, if its metric arrives without a key that it needs, or if
+its service, env or host has sent nothing for a month. Without such evidence, it needs two days of points, and then a
+day (three, with under a week of points) and three times its longest pause without any. One that never had data is dead
+if another spelling arrives, or if it counts no events and its monitor is two weeks old.
+"""
 
 from __future__ import annotations
 

@@ -18,5 +18,5 @@ def summarize(verdicts: Sequence[Verdict]) -> list[Verdict]:
     kept = [verdict for verdict in verdicts if verdict.subject in _OWN_WORDS]
     return [
         *(Verdict(state, subject, count_of(number, "check")) for (state, subject), number in counts.items()),
-        *(Verdict(verdict.state, verdict.subject, verdict.message) for verdict in kept),
+        *(Verdict(verdict.state, verdict.subject, verdict.message, line=verdict.line) for verdict in kept),
     ]

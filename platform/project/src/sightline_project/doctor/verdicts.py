@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Literal
 
 if TYPE_CHECKING:
@@ -18,6 +18,8 @@ class Verdict:
     message: str
     help: str = ""
     where: str = ""
+    line: str = field(default="", compare=False)
+    """What a terminal shows instead of the subject and the message, which are released as JSON."""
 
     @classmethod
     def of(cls, subject: str, error: SightlineError) -> Verdict:
