@@ -37,9 +37,8 @@ VALIDATING_WEBHOOKS = WEBHOOKS.replace("mutating", "validating")
 
 
 def read_command(verb):
-    """Return the arguments of the guides' command `kubectl VERB`."""
-    guides = (CHECKOUT / "docs/signing" / name for name in ("enforce.md", "upgrade-kyverno.md"))
-    page = "".join(guide.read_text() for guide in guides).replace("\\\n", "")
+    """Return the arguments of the guide's command `kubectl VERB`."""
+    page = (CHECKOUT / "docs/signing/enforce.md").read_text().replace("\\\n", "")
     return shlex.split(next(line for line in page.splitlines() if line.strip().startswith(f"kubectl {verb}")))[1:]
 
 

@@ -2,15 +2,12 @@
 
 import json
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 
 from sightline_core.cli import run
-from sightline_core.spec import json_schema
 from sightline_signing import key_files
 from sightline_signing.policy.loader import load_policy
-from sightline_signing.policy.spec import PolicySpec
 from tests.signing.policies import make_policy, write_policy
 
 RULE = {"name": "shop", "images": ["ghcr.io/acme/*"], "signers": ["ci"]}
@@ -111,20 +108,6 @@ def test_init_writes_no_invalid_policy(tmp_path, monkeypatch, capsys):
     assert run(["signing", "init", "--github", "*/shop", "--json"]) == 2
     assert json.loads(capsys.readouterr().out)["diagnostics"][0]["code"] == "SIG005"
     assert list(tmp_path.iterdir()) == []
-
-
-def test_the_reference_names_every_field():
-    """Those of `instance` are on its own page."""
-    page = (Path(__file__).parents[3] / "docs/signing/policy.md").read_text()
-    schema = json_schema(PolicySpec, "policy")
-    del schema["properties"]["instance"]
-
-    def name_fields(part):
-        for key, value in part.items() if isinstance(part, dict) else ():
-            yield from value if key == "properties" else ()
-            yield from name_fields(value)
-
-    assert [name for name in set(name_fields(schema)) if f"`{name}`" not in page] == []
 
 
 def test_a_source_with_a_ref_is_refused(tmp_path):

@@ -56,7 +56,11 @@ Digest = Annotated[str, Pattern("sha256:[0-9a-f]{64}", help="write sha256: and 6
 class GitHub:
     """A workflow of GitHub Actions."""
 
-    repository: Annotated[str, Pattern(r"[\w.*-]+/[\w.*-]+", help="write OWNER/NAME"), Doc("Where the workflow runs.")]
+    repository: Annotated[
+        str,
+        Pattern(r"[\w.*-]+/[\w.*-]+", help="write OWNER/NAME"),
+        Doc("The repository in which the workflow runs. A pattern, with no wildcard in the owner."),
+    ]
     workflow: Annotated[
         str,
         Pattern(r"([\w.-]+/[\w.-]+/\.github/workflows/)?[\w.*-]+", help="write the file's name, such as release.yml"),
@@ -67,9 +71,15 @@ class GitHub:
         Pattern(r"refs/[!-~]+|[0-9a-f]{40}", help="write the whole ref, such as refs/heads/main or refs/tags/v*"),
         Doc("The branch, tag or commit of the workflow's file."),
     ]
-    source_ref: Annotated[Ref, Doc("The branch or tag that was built; a pattern.")] = ""
-    repository_id: Annotated[int | None, Range(least=1), Doc("The ID of `repository`, which nobody can reuse.")] = None
-    owner_id: Annotated[int | None, Range(least=1), Doc("The ID of the owner of `repository`.")] = None
+    source_ref: Annotated[
+        Ref, Doc("A pattern for the built ref. Set it for a reusable workflow, which any branch can call.")
+    ] = ""
+    repository_id: Annotated[
+        int | None,
+        Range(least=1),
+        Doc("From `gh api repos/OWNER/NAME --jq .id`. Others can take a deleted repository's name, but not its ID."),
+    ] = None
+    owner_id: Annotated[int | None, Range(least=1), Doc("From `gh api repos/OWNER/NAME --jq .owner.id`.")] = None
     runner: Annotated[Literal["github-hosted", "self-hosted"] | None, Doc("Where the job must have run.")] = None
 
 
@@ -77,7 +87,7 @@ class GitHub:
 class Kubernetes:
     """A service account of a cluster."""
 
-    issuer: Annotated[Issuer, Doc("The issuer of the cluster's tokens.")]
+    issuer: Annotated[Issuer, Doc("The URL of the cluster's OIDC issuer.")]
     namespace: Annotated[str, Pattern("[a-z0-9*-]+", help="use the name of a namespace")]
     service_account: Annotated[str, Pattern("[a-z0-9.*-]+", help="use the name of a service account")]
 
@@ -86,18 +96,31 @@ class Kubernetes:
 class Keyless:
     """Any other identity of OpenID Connect."""
 
-    issuer: Issuer
-    identity: Annotated[Word, Doc("The e-mail address or URI in the certificate; a pattern.")]
+    issuer: Annotated[Issuer, Doc("The URL of the OIDC issuer, without wildcards.")]
+    identity: Annotated[
+        Word,
+        Doc(
+            "A pattern for the e-mail address or URI in the certificate, such as *@acme.com or "
+            "https://gitlab.com/acme/shop//.gitlab-ci.yml@refs/heads/main. The domain or owner has no wildcard."
+        ),
+    ]
 
 
 @spec_class
 class Key:
     """A key pair."""
 
-    public: Annotated[str, Doc("The PEM file of the public key.")]
-    private: Annotated[str, Doc("For signing: awskms://…, hashivault://NAME, or the encrypted file.")] = ""
-    log: Annotated[bool, Doc("Whether signatures must be in the transparency log of `sigstore`.")] = False
-    bare_payloads: Annotated[bool, Doc("Whether it signs an envelope's payload without its type.")] = False
+    public: Annotated[str, Doc("The PEM file of the public key, which should be ECDSA P-256.")]
+    private: Annotated[
+        str, Doc("Only for signing: awskms:///alias/NAME, hashivault://NAME, env://VARIABLE or an encrypted file.")
+    ] = ""
+    log: Annotated[
+        bool, Doc("Whether signatures must be in the transparency log. `max_age` and `not_after` need this.")
+    ] = False
+    bare_payloads: Annotated[
+        bool,
+        Doc("Only for Cloud Build's key builtByGCB. Any file that the key signed can then pass as an attestation."),
+    ] = False
 
 
 @spec_class
@@ -110,7 +133,9 @@ class SignerSpec:
     kubernetes: Kubernetes | None = None
     keyless: Keyless | None = None
     key: Key | None = None
-    not_after: Annotated[Time, Doc("Only signatures with a verified time before this count.")] = None
+    not_after: Annotated[
+        Time, Doc("Retires the signer: only signatures with a verified time before this count, such as 2027-03-01.")
+    ] = None
 
 
 @spec_class
@@ -118,15 +143,22 @@ class Attestation:
     """An attestation that an artifact must have."""
 
     type: Annotated[
-        str, Parsed(parse_predicate_type), Doc("provenance, sbom, spdx, vex, vulnerabilities, vsa or a URI.")
+        str,
+        Parsed(parse_predicate_type),
+        Doc(
+            "provenance (SLSA v1 or v0.2), sbom (CycloneDX), spdx, vex (OpenVEX), vulnerabilities (a scan), "
+            "vsa (a verification summary), or the exact URI of another predicateType."
+        ),
     ]
     signers: Annotated[tuple[Name, ...], Doc("One of them must have signed it. Default: those of the rule.")] = ()
-    max_age: Age = None
-    source: Annotated[Word, Doc("For provenance: the repository, such as https://github.com/acme/*.")] = ""
+    max_age: Annotated[Age, Doc("Its maximum age, such as 7d.")] = None
+    source: Annotated[
+        Word, Doc("For provenance: a pattern for the built repository, such as https://github.com/acme/*.")
+    ] = ""
     source_ref: Annotated[Ref, Doc("For provenance: the branch or tag that was built; a pattern.")] = ""
     fail_on: Annotated[
         Literal["low", "medium", "high", "critical"] | None,
-        Doc("For vulnerabilities: the lowest severity that is refused."),
+        Doc("For vulnerabilities: the lowest severity that is refused. Without it, high and critical ones only warn."),
     ] = None
 
 
@@ -136,23 +168,30 @@ class Rule:
 
     ANY_OF = (("images", "files"),)
 
-    name: Name
-    signers: Annotated[tuple[Name, ...], Range(least=1)]
-    images: Annotated[tuple[Repositories, ...], Doc("Patterns for repositories.")] = ()
+    name: Annotated[Name, Doc("Shown in results and refusals.")]
+    signers: Annotated[tuple[Name, ...], Range(least=1), Doc("Who may sign, by their names under `signers`.")]
+    images: Annotated[
+        tuple[Repositories, ...], Doc("Patterns for repositories, with the registry and without a tag.")
+    ] = ()
     files: Annotated[
         tuple[Annotated[str, Pattern("[^/]+", help="write the name without a folder, such as '*.whl'")], ...],
-        Doc("Patterns for file names."),
+        Doc("Patterns for file names, without their folder."),
     ] = ()
-    threshold: Annotated[int, Range(least=1), Doc("How many different signers must have signed.")] = 1
-    max_age: Annotated[Age, Doc("The maximum age of signatures.")] = None
-    attestations: tuple[Attestation, ...] = ()
+    threshold: Annotated[
+        int, Range(least=1), Doc("How many signers must have signed. One key or identity counts once.")
+    ] = 1
+    max_age: Annotated[Age, Doc("The maximum age of signatures, such as 90d.")] = None
+    attestations: Annotated[tuple[Attestation, ...], Doc("What must be attested besides the signature.")] = ()
     legacy: Annotated[bool, Doc("Whether the `.sig` and `.att` tags of cosign 2 count.")] = True
     signed_as: Annotated[
-        tuple[Repositories, ...], Doc("For mirrors: other repositories that a signature may name.")
+        tuple[Repositories, ...], Doc("For a copied image: other repositories in which it may have been signed.")
     ] = ()
     require_repository: Annotated[bool, Doc("Whether the signature of an image must name its repository.")] = False
     min_version: Annotated[Word, Doc("For releases: the oldest version that is accepted.")] = ""
-    require_signature: Annotated[bool, Doc("If false, the rule's attestations are enough.")] = True
+    require_signature: Annotated[
+        bool,
+        Doc("If false, attestations are enough, and `threshold`, `max_age` and `require_repository` cannot be set."),
+    ] = True
 
 
 @spec_class
@@ -160,8 +199,8 @@ class Builder:
     """A build platform, or a source control system, and the highest SLSA level that it is trusted for."""
 
     id: Annotated[Word, Doc("`builder.id` of its provenance, or `verifier.id` of its summaries; a pattern.")]
-    signers: Annotated[tuple[Name, ...], Range(least=1)]
-    max_level: Literal[1, 2, 3, 4]
+    signers: Annotated[tuple[Name, ...], Range(least=1), Doc("Who may sign its statements.")]
+    max_level: Annotated[Literal[1, 2, 3, 4], Doc("The highest level that you grant. Use 2 if a build signs itself.")]
 
 
 @spec_class
@@ -249,11 +288,14 @@ class Instance:
 class PolicySpec:
     """A policy file."""
 
-    signers: Mapping[str, SignerSpec]
+    signers: Annotated[Mapping[str, SignerSpec], Doc("The keys and CI jobs that you trust, by name.")]
     rules: Annotated[tuple[Rule, ...], Range(least=1)]
-    sigstore: Annotated[str, Doc("`public`, or the file with the trusted root and the URLs of an instance.")] = "public"
-    revoked: Annotated[tuple[Digest, ...], Doc("Artifacts that are refused, whoever signed them.")] = ()
-    builders: tuple[Builder, ...] = ()
-    source_systems: tuple[Builder, ...] = ()
+    sigstore: Annotated[str, Doc("`public`, or a trust file from `sightline signing trust`.")] = "public"
+    revoked: Annotated[
+        tuple[Digest, ...],
+        Doc("Digests that are refused, whoever signed them. Also list that of each platform of an image."),
+    ] = ()
+    builders: Annotated[tuple[Builder, ...], Doc("The build systems that `slsa level` trusts.")] = ()
+    source_systems: Annotated[tuple[Builder, ...], Doc("The source control systems that `slsa level` trusts.")] = ()
     admission: Admission = field(default_factory=Admission)
     instance: Instance | None = None

@@ -26,7 +26,7 @@ INVALID = Code(
     "SIG001",
     "invalid field of a signing policy",
     "A field is unknown or missing, or its value has the wrong type or form. A policy with a mistake verifies nothing.",
-    fix="Correct the field; docs/signing/policy.md lists all fields.",
+    fix="Correct the field; `sightline schema signing` lists all fields.",
 )
 UNKNOWN_SIGNER = Code(
     "SIG002",

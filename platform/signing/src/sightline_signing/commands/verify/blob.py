@@ -1,6 +1,7 @@
 """Verify files by their Sigstore bundles.
 
 The bundles of FILE are FILE.sigstore.json, FILE.*.sigstore.json and what `gh attestation download` writes next to it.
+Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
 from __future__ import annotations

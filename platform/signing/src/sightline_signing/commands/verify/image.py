@@ -1,6 +1,7 @@
 """Verify images by the signatures and attestations in their registries.
 
 If all are verified, a pipe or a file gets REPOSITORY@DIGEST of each. Use that from then on, because a tag can move.
+Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 DIR has NAME.release.json, the files that it lists, their bundles, and nothing else. An old release stays validly
 signed: give --version, or set `min_version` or `max_age` in the policy.
+Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
 from __future__ import annotations
