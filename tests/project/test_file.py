@@ -89,7 +89,7 @@ def test_nothing_defaults_to_the_shop(cli):
 
 def test_the_examples_of_the_manual_match_the_reader_and_the_schema(cli):
     validator = jsonschema.Draft202012Validator(json.loads(cli("schema").out))
-    pages = ("start/reference.md", "start/area-commands.md", "datadog/terraform.md")
+    pages = ("start/reference.md", "datadog/terraform.md")
     texts = re.findall(r"```yaml\n(.*?)```", "".join((ROOT / "docs" / page).read_text() for page in pages), re.DOTALL)
     assert len(texts) == 3
     for text in (*texts, (ROOT / ".sightline.yaml").read_text()):

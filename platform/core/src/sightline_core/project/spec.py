@@ -33,7 +33,7 @@ Location = Annotated[str, Pattern(r"[^\\\x00]+", help="use a path relative to th
 Locations = Location | tuple[Location, ...]
 Seconds = Annotated[int, Parsed(_parse_duration, help="use a duration such as 10m")]
 NameSuffix = Annotated[
-    str | None, Doc("Added to the names of SLOs and their alerts. Default: the environment, of several.")
+    str | None, Doc("Added to the names of SLOs and their alerts. Default: the environment, if there are several.")
 ]
 Address = Annotated[str, Pattern(_ADDRESS, help=_ADDRESS_HELP)]
 MovedAddress = Annotated[str, Pattern(rf"{_ADDRESS}|project\.{NAME}", help=f"{_ADDRESS_HELP} and project")]
@@ -96,12 +96,14 @@ class GateSpec:
 
     env: Annotated[str, Doc("The environment of the deployments. Default: ${env}.")] = "${env}"
     environments: Annotated[tuple[str, ...], Range(least=1), Doc("Only in these environments. Default: all.")] = ()
-    identifier: Name = "default"
-    severities: Annotated[tuple[Literal["page", "ticket"], ...], Range(least=1)] = ("page",)
-    watch: Seconds = 0
-    warmup: Seconds = 0
-    allow_no_data: bool = False
-    dry_run: bool = False
+    identifier: Annotated[Name, Doc("Tells several gates of one service and environment apart.")] = "default"
+    severities: Annotated[
+        tuple[Literal["page", "ticket"], ...], Range(least=1), Doc("The alerts that fail a gate.")
+    ] = ("page",)
+    watch: Annotated[Seconds, Doc("The time without alerts that is required, such as 10m. 0 is a single check.")] = 0
+    warmup: Annotated[Seconds, Doc("How long to wait before watching, such as 2m.")] = 0
+    allow_no_data: Annotated[bool, Doc("Whether a monitor without data passes.")] = False
+    dry_run: Annotated[bool, Doc("Whether the gate only reports, and stops no deployment.")] = False
 
 
 @spec_class
@@ -116,10 +118,10 @@ class JourneysSpec(PartSpec):
     """A folder of journeys and probes, with the options of `sightline journeys monitors`."""
 
     env: Annotated[str, Doc("The tag `env` of the runners. Default: ${env}.")] = "${env}"
-    locations: tuple[str, ...] = ()
-    min_locations_failed: Annotated[int, Range(least=1)] = 2
-    notify: tuple[str, ...] = ()
-    objective: Annotated[float, Range(above=0)] = 99.0
+    locations: Annotated[tuple[str, ...], Doc("The locations that have a runner. Default: those of each check.")] = ()
+    min_locations_failed: Annotated[int, Range(least=1), Doc("Page if this many locations fail, or all of fewer.")] = 2
+    notify: Annotated[tuple[str, ...], Doc("The handles that the alerts notify. A variable may give several.")] = ()
+    objective: Annotated[float, Range(above=0), Doc("The objective of each check's SLO, in percent.")] = 99.0
     slo: Annotated[bool, Doc("Whether each check gets an SLO.")] = True
     name_suffix: NameSuffix = None
     combine_as: Annotated[str, Doc("Page once for all checks, as the site with this name.")] = ""
@@ -169,12 +171,15 @@ class ProjectSpec:
 
     name: Annotated[Name, Doc("The project name, which marks its objects in Datadog.")]
     vars: Variables = field(default_factory=dict)
-    environments: Mapping[str, EnvironmentSpec] = field(default_factory=dict)
+    environments: Annotated[Mapping[str, EnvironmentSpec], Doc("By name, which is also ${env}.")] = field(
+        default_factory=dict
+    )
     prometheus: Annotated[PrometheusSpec | None, Doc("The server of the SLOs with `backend: prometheus`.")] = None
     slos: Annotated[Location | SlosSpec | tuple[Location | SlosSpec, ...], Doc("SLO specs.")] = ()
     gates: Annotated[GateSpec | tuple[GateSpec, ...], Doc("Datadog's deployment gates for the SLOs.")] = ()
     monitors: Annotated[
-        Location | PartSpec | tuple[Location | PartSpec, ...], Doc("Datadog documents, and their *.test.yaml.")
+        Location | PartSpec | tuple[Location | PartSpec, ...],
+        Doc("Datadog documents of any kind and their *.test.yaml, with subfolders."),
     ] = ()
     dashboards: Annotated[
         Location | DashboardsSpec | tuple[Location | DashboardsSpec, ...], Doc("Dashboards in Python.")
@@ -185,7 +190,9 @@ class ProjectSpec:
     external: Annotated[Locations, Doc("Terraform plans, Operator manifests and their tests. Never pushed.")] = ()
     platform: Annotated[PlatformSpec, Doc("Specs of the platform. Never pushed.")] = field(default_factory=PlatformSpec)
     moved: Annotated[tuple[MoveSpec, ...], Doc("New names. The objects keep their IDs in Datadog.")] = ()
-    removed: Annotated[tuple[Address, ...], Doc("Reviewed deletions, which need no --allow-deletes.")] = ()
+    removed: Annotated[
+        tuple[Address, ...], Doc("Reviewed deletions, such as service.search, which need no --allow-deletes.")
+    ] = ()
     repository: Annotated[str, Doc("The name that objects record. Default: that of the Git remote `origin`.")] = ""
     coverage: Annotated[CoverageSpec, Doc("For `sightline run` and pytest.")] = field(default_factory=CoverageSpec)
     cardinality: Annotated[CardinalitySpec, Doc("Limits for custom metrics.")] = field(default_factory=CardinalitySpec)
