@@ -9,7 +9,7 @@ from dataclasses import asdict
 from typing import Annotated
 
 from sightline_core.json_output import dumps
-from sightline_core.spec import Pattern, spec_class
+from sightline_core.spec import Doc, Pattern, spec_class
 
 VERSION = "sightline/aws-needs/v1"
 
@@ -21,11 +21,11 @@ class Key:
     A `multi_region` key gets a replica in the region of the buckets' replicas. An existing key cannot become one.
     """
 
-    name: str
+    name: Annotated[str, Doc("The key gets the alias alias/NAME.")]
     why: str
     rotation: bool = True
-    deletion_window_days: int = 30
-    multi_region: bool = False
+    deletion_window_days: Annotated[int, Doc("From 7 to 30.")] = 30
+    multi_region: Annotated[bool, Doc("Whether it gets a replica in `replica_region`. It cannot change later.")] = False
 
 
 @spec_class
@@ -39,18 +39,18 @@ class Bucket:
 
     name: str
     why: str
-    key: str
-    lock_days: int = 0
-    expire_days: int = 0
-    replica_region: str = ""
+    key: Annotated[str, Doc("The name of the declared key that encrypts it.")]
+    lock_days: Annotated[int, Doc("The days for which nobody can delete a new version (S3 Object Lock).")] = 0
+    expire_days: Annotated[int, Doc("The age at which the component deletes objects; above `lock_days`.")] = 0
+    replica_region: Annotated[str, Doc("A second region, to which S3 copies the objects.")] = ""
 
 
 @spec_class
 class Grant:
     """Allowed actions on a resource: `key/NAME`, `bucket/NAME` (the bucket) or `bucket/NAME/PREFIX*` (its objects)."""
 
-    on: str
-    actions: tuple[str, ...]
+    on: Annotated[str, Doc("key/NAME, bucket/NAME, or bucket/NAME/PREFIX* for its objects.")]
+    actions: Annotated[tuple[str, ...], Doc("IAM actions without wildcards, such as s3:GetObject.")]
 
     @property
     def resource(self) -> str:
@@ -78,7 +78,7 @@ class Role:
 class Endpoint:
     """A VPC endpoint of a service such as `kms`, which network policies can allow."""
 
-    service: str
+    service: Annotated[str, Doc("Such as s3 or kms. List each service that a grant uses.")]
     why: str
 
 

@@ -14,7 +14,7 @@ INVALID = Code(
     "NEED001",
     "invalid declaration of AWS resources",
     "The declaration has an unknown or missing field, or a value of the wrong type.",
-    fix="Fix the field in the message. `docs/eks/aws-policies.md` has an example with all fields.",
+    fix="Fix the field in the message. `sightline schema aws-needs` lists all fields.",
 )
 UNSAFE = Code(
     "NEED002",

@@ -43,7 +43,7 @@ class Connection:
 
     name: Label
     port: Count
-    network: Annotated[Cidr | None, Doc("Its addresses; default with `security_group`: the VPC.")] = None
+    network: Annotated[Cidr | None, Doc("Its addresses, or 0.0.0.0/0 for all public ones; default: the VPC.")] = None
     security_group: Annotated[SecurityGroupId | None, Doc("Its security group, in the cluster's VPC.")] = None
     protocol: Literal["TCP", "UDP"] = "TCP"
     add_ingress_rule: Annotated[bool, Doc("Whether the stack adds a rule for the nodes to `security_group`.")] = False
@@ -68,11 +68,12 @@ class AddonChart:
     repository: Annotated[
         str,
         Pattern(r"(https|oci)://[a-z0-9.-]+(:[0-9]+)?(/[\w.~-]+)*/?", help="write https://… or oci://…, no user"),
+        Doc("It must be public, and need no login."),
     ]
     name: Annotated[str, Pattern(r"\w[\w.-]*", help="write the chart's name; its path belongs to `repository`")]
     version: Annotated[str, Pattern(r"v?[0-9]+\.[0-9]+\.[0-9]+([-+][\w.+-]+)?", help="write one version: 2.20.2")]
     kubernetes: Annotated[
-        tuple[MinorVersion, ...], Doc("The oldest and the newest minor that its makers support.")
+        tuple[MinorVersion, ...], Doc("The oldest and the newest minor that its makers support, for `readiness`.")
     ] = ()
 
 
@@ -89,23 +90,30 @@ class OwnAddon:
     """A chart or a folder that Argo CD installs, with a project of its own."""
 
     name: Annotated[
-        str, Pattern("[a-z]([-a-z0-9]{0,38}[a-z0-9])?", help="use up to 40 lower-case letters, digits and -")
+        str,
+        Pattern("[a-z]([-a-z0-9]{0,38}[a-z0-9])?", help="use up to 40 lower-case letters, digits and -"),
+        Doc("Also the name of its Helm release. No application or component may have it."),
     ]
     chart: AddonChart | None = None
     values: Annotated[Mapping[str, Any], Doc("The Helm values of `chart`.")] = field(default_factory=dict)
     path: Annotated[Folder | None, Doc("Instead of `chart`: a folder of the repository.")] = None
-    namespace: Annotated[Label | None, Doc("Default: its name.")] = None
+    namespace: Annotated[Label | None, Doc("Default: its name. Only own add-ons may share one, with its rules.")] = None
     pod_security: Literal["restricted", "baseline", "privileged"] = "restricted"
     why: Annotated[str, Doc("Why its pods need a level below `restricted`.")] = ""
-    kinds: Annotated[tuple[Kind, ...], Doc("Kinds with a namespace, beyond those of every application.")] = ()
-    cluster_kinds: Annotated[tuple[Kind, ...], Doc("Kinds without a namespace.")] = ()
-    other_namespaces: Annotated[tuple[Label, ...], Doc("Where else it creates objects.")] = ()
-    webhook_ports: Annotated[tuple[Port, ...], Doc("The ports of its pods that the control plane calls.")] = ()
-    api_server: Annotated[bool, Doc("Whether its pods may reach the API server.")] = False
-    roles: tuple[AddonRole, ...] = ()
-    connections: tuple[Connection, ...] = ()
+    kinds: Annotated[tuple[Kind, ...], Doc("Namespaced kinds beyond an application's, as GROUP/KIND.")] = ()
+    cluster_kinds: Annotated[tuple[Kind, ...], Doc("Kinds without a namespace, as GROUP/KIND.")] = ()
+    other_namespaces: Annotated[
+        tuple[Label, ...],
+        Doc("Where else it creates objects: kube-system, or the namespace of an application or an own add-on."),
+    ] = ()
+    webhook_ports: Annotated[
+        tuple[Port, ...], Doc("The ports that the control plane calls: of pods, not Services.")
+    ] = ()
+    api_server: Annotated[bool, Doc("Whether its pods may reach the API server, as every operator must.")] = False
+    roles: Annotated[tuple[AddonRole, ...], Doc("IAM roles; one for each service account.")] = ()
+    connections: Annotated[tuple[Connection, ...], Doc("Servers outside the cluster that its pods reach.")] = ()
     reaches: Annotated[tuple[PodPort, ...], Doc("The pods that its pods call, also in its own namespace.")] = ()
-    reached_by: Annotated[tuple[PodPort, ...], Doc("The pods that call its pods.")] = ()
+    reached_by: Annotated[tuple[PodPort, ...], Doc("The pods that call it: their namespace, and its port.")] = ()
 
     @property
     def home(self) -> str:
@@ -122,8 +130,8 @@ class EksAddon:
         Mapping[str, Annotated[str, Pattern(r"v[0-9][\w.+-]*", help="write its version in EKS: v8.2.0-eksbuild.1")]],
         Doc("Its version for each minor of Kubernetes; default: from the table of versions."),
     ] = field(default_factory=dict)
-    configuration: Mapping[str, Any] = field(default_factory=dict)
-    namespace: Annotated[Label, Doc("Where EKS puts its pods. This field does not move them.")] = "kube-system"
+    configuration: Annotated[Mapping[str, Any], Doc("Its settings, as EKS defines them.")] = field(default_factory=dict)
+    namespace: Annotated[Label, Doc("Where EKS puts its pods, for `roles`. It does not move them.")] = "kube-system"
     webhook_ports: Annotated[tuple[Port, ...], Doc("The ports of its pods that the control plane calls.")] = ()
     roles: tuple[AddonRole, ...] = ()
     connections: tuple[Connection, ...] = ()
@@ -142,8 +150,8 @@ class Addons:
         default_factory=dict
     )
     needs: Annotated[tuple[str, ...], Doc("Files with further AWS resources (sightline/aws-needs/v1).")] = ()
-    own: tuple[OwnAddon, ...] = ()
-    eks: tuple[EksAddon, ...] = ()
+    own: Annotated[tuple[OwnAddon, ...], Doc("Charts or folders of your own, which Argo CD installs.")] = ()
+    eks: Annotated[tuple[EksAddon, ...], Doc("Further EKS add-ons, which the stack installs.")] = ()
 
     @property
     def declared(self) -> dict[tuple[str, str, int], OwnAddon | EksAddon]:

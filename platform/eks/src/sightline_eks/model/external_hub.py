@@ -91,7 +91,7 @@ class ApplicationRole:
     application: Label
     name: Annotated[Label | None, Doc("Default: that of the application.")] = None
     service_accounts: Annotated[tuple[AccountName, ...], Range(least=1), Doc("Default: the role's name.")] = ()
-    policies: Annotated[tuple[PolicyName, ...], Doc("Further policies, which Vault has already.")] = ()
+    policies: Annotated[tuple[PolicyName, ...], Doc("Further policies that you manage in Vault.")] = ()
 
     @property
     def role_name(self) -> str:
@@ -108,27 +108,37 @@ class ApplicationRole:
 class ExternalVault:
     """A Vault that exists. Without `ca`, its certificate must be from a public CA."""
 
-    address: Annotated[Address, Parsed(_parse_url, help="write https://vault.acme.com:8200")]
+    address: Annotated[
+        Address,
+        Parsed(_parse_url, help="write https://vault.acme.com:8200"),
+        Doc("The URL that pods use, as https://HOST:PORT. The port is 443 by default."),
+    ]
     networks: Networks
-    ca: CaFile = ""
+    ca: Annotated[str, Doc("The PEM file with its CA, relative to this one; default: public CAs.")] = ""
     namespace: Annotated[OptionalPath, Doc("A namespace of Vault Enterprise or HCP Vault.")] = ""
     mount: Annotated[VaultPath, Doc("A KV store of version 2 that Vault has already.")] = "secret"
     prefix: Annotated[OptionalPath, Doc("The folder in `mount` with a folder for each environment.")] = "sightline"
-    auth_prefix: Annotated[Label, Doc("How the names of the new auth methods and policies begin.")] = "sightline"
+    auth_prefix: Annotated[
+        Label, Doc("The auth method is auth/AUTH_PREFIX-ENV, and a policy is AUTH_PREFIX-ENV.ROLE.")
+    ] = "sightline"
     keys_url: Annotated[
         str,
         Pattern(HTTPS_URL, help="write the URL of a folder: https://keys.acme.com/eks"),
         Doc("If Vault cannot reach the issuers: a folder with a current copy of their keys, as ENVIRONMENT.json."),
     ] = ""
     keys_ca: Annotated[str, Doc("The file with the CA that Vault trusts when it fetches the keys.")] = ""
-    roles: tuple[ApplicationRole, ...] = ()
+    roles: Annotated[tuple[ApplicationRole, ...], Doc("They replace an application's default role.")] = ()
 
 
 @spec_class
 class ExternalArgoCd:
     """An Argo CD that exists, and the principal beside it, which the agents call."""
 
-    address: Annotated[Address, Parsed(_parse_address, help="write argocd-agent.acme.com:443")]
+    address: Annotated[
+        Address,
+        Parsed(_parse_address, help="write argocd-agent.acme.com:443"),
+        Doc("The principal's HOST:PORT, not the web interface's. The port is 443 by default."),
+    ]
     ca: CaFile
     networks: Networks
     namespace: Annotated[Label, Doc("The namespace of that Argo CD.")] = "argocd"
@@ -136,11 +146,21 @@ class ExternalArgoCd:
     labels: Annotated[Mapping[str, _Value], Doc("Further labels of Applications and projects.")] = field(
         default_factory=dict
     )
-    service_type: Annotated[Literal["LoadBalancer", "NodePort", "ClusterIP"], Doc("That of a new principal.")] = (
-        "LoadBalancer"
-    )
-    service_annotations: Annotated[Mapping[str, str], Doc("Those of that Service.")] = field(default_factory=dict)
-    allow_from: Annotated[tuple[Cidr, ...], Doc("The networks that may reach its load balancer.")] = ()
+    service_type: Annotated[
+        Literal["LoadBalancer", "NodePort", "ClusterIP"],
+        Doc("That of a new principal's Service. NodePort and ClusterIP need a proxy that passes TLS through."),
+    ] = "LoadBalancer"
+    service_annotations: Annotated[
+        Mapping[str, str],
+        Doc("Those of that Service. Without your cloud's annotation, its load balancer is usually public."),
+    ] = field(default_factory=dict)
+    allow_from: Annotated[
+        tuple[Cidr, ...],
+        Doc(
+            "The networks that may reach its load balancer; default: the clusters' VPCs if `networks` is private, "
+            "otherwise all addresses."
+        ),
+    ] = ()
     redis: Annotated[_Redis | None, Doc("Argo CD's Redis, if a new principal is to be its proxy.")] = None
     redis_secret: Annotated[Label, Doc("Has the password of `redis`.")] = "argocd-redis"  # noqa: S105 - a name
     ca_secret: Annotated[Label, Doc("Has an existing principal's CA.")] = "argocd-agent-ca"  # noqa: S105 - a name

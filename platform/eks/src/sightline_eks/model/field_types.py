@@ -57,5 +57,5 @@ Registry = Annotated[
     Pattern(r"[a-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*", help="write a registry and a path: ghcr.io/acme"),
     Doc("The registry and path of the images of `make images`."),
 ]
-Release = Annotated[Tag, Doc("The tag of those images.")]
+Release = Annotated[Tag, Doc("The tag of the images in `registry`.")]
 MinorVersion = Annotated[str, Pattern(r"1\.[0-9]+", help='write a minor version in quotes: "1.36"')]

@@ -44,12 +44,24 @@ class Subnet:
 class ExistingSubnets:
     """The subnets of an existing VPC by purpose. Other machines and clusters may use them, too."""
 
-    nodes: Annotated[tuple[Subnet, ...], Doc("Private subnets for nodes and pods, in two or more zones.")] = ()
-    public: Annotated[tuple[Subnet, ...], Doc("For load balancers that face the internet; one in each zone.")] = ()
-    load_balancers: Annotated[
-        tuple[Subnet, ...], Doc("For internal load balancers; default: the first of `nodes` in each zone.")
+    nodes: Annotated[
+        tuple[Subnet, ...],
+        Doc(
+            "Private subnets for nodes and pods, in two or more zones, with a way to the internet. A /24 or more in "
+            "each zone is advisable. A change replaces the node groups."
+        ),
     ] = ()
-    control_plane: Annotated[tuple[Subnet, ...], Doc("For the API server; the same default.")] = ()
+    public: Annotated[
+        tuple[Subnet, ...],
+        Doc("For public load balancers: a /27 or larger in each zone of `nodes`, with an internet gateway."),
+    ] = ()
+    load_balancers: Annotated[
+        tuple[Subnet, ...],
+        Doc("For internal load balancers: a /27 or larger in each zone; default: the first of `nodes` in each zone."),
+    ] = ()
+    control_plane: Annotated[
+        tuple[Subnet, ...], Doc("For the API server, in two or more zones; default: the first of `nodes` in each zone.")
+    ] = ()
 
     @property
     def by_purpose(self) -> dict[Purpose, tuple[Subnet, ...]]:
@@ -85,22 +97,28 @@ class Network:
     cidr: Annotated[Cidr, Doc("A new VPC's private network, from /16 to /20; or an existing VPC's primary one.")]
     zones: Annotated[tuple[str, ...], Doc("Three availability zones; default: a, b and c of the region.")] = ()
     nat_gateways: Annotated[Literal[1, 3], Doc("One for all zones, or one in each.")] = 3
-    flow_log_days: Annotated[Retention, Doc("The retention of the flow logs.")] = 365
-    endpoints: Annotated[tuple[str, ...], Doc("Further services with an interface endpoint, such as sqs.")] = ()
+    flow_log_days: Annotated[Retention, Doc("The days for which a new VPC's flow logs are kept.")] = 365
+    endpoints: Annotated[tuple[str, ...], Doc("Further interface endpoints of a new VPC, such as sqs.")] = ()
     dns_zone: Annotated[Domain | None, Doc("A public zone to create, in which ExternalDNS publishes names.")] = None
     dns_zone_id: Annotated[ZoneId | None, Doc("The ID of `dns_zone`, if the account has that zone already.")] = None
-    service_cidr: Annotated[Cidr, Doc("The addresses of Services. A cluster cannot change them.")] = SERVICE_CIDR
+    service_cidr: Annotated[
+        Cidr, Doc("The addresses of Services: a private /12 to /24 that pods need not reach. It cannot change later.")
+    ] = SERVICE_CIDR
     prefix_delegation: Annotated[
         bool, Doc("Whether nodes take addresses in blocks of 16. Turn it off in small or fragmented subnets.")
     ] = True
     routes: Annotated[tuple[TransitRoute, ...], Doc("Created in a new VPC; only verified in an existing one.")] = ()
     vpc_id: Annotated[Annotated[str, _match_id("vpc")] | None, Doc("An existing VPC.")] = None
-    subnets: Annotated[ExistingSubnets, Doc("Its subnets.")] = field(default_factory=ExistingSubnets)
-    secondary_cidrs: Annotated[tuple[Cidr, ...], Doc("Its further networks, such as 100.64.0.0/16.")] = ()
-    endpoint_networks: Annotated[
-        tuple[Cidr, ...], Doc("Where the interface endpoints that it uses are; default: anywhere in the VPC.")
+    subnets: Annotated[ExistingSubnets, Doc("The subnets of an existing VPC.")] = field(default_factory=ExistingSubnets)
+    secondary_cidrs: Annotated[
+        tuple[Cidr, ...],
+        Doc("An existing VPC's further networks, such as 100.64.0.0/16. Nodes in them need NAT or a route back."),
     ] = ()
-    resolvers: Annotated[tuple[Cidr, ...], Doc("The DNS servers of its DHCP options, other than Amazon's.")] = ()
+    endpoint_networks: Annotated[
+        tuple[Cidr, ...],
+        Doc("Where an existing VPC's interface endpoints are. The list replaces the default, the whole VPC."),
+    ] = ()
+    resolvers: Annotated[tuple[Cidr, ...], Doc("Your own DNS servers in an existing VPC's DHCP options.")] = ()
 
     @property
     def cidrs(self) -> tuple[IPv4Network, ...]:

@@ -48,13 +48,13 @@ def _parse_site(text: str) -> str:
 class Shared:
     """What all environments share, wherever the hub is."""
 
-    company: Annotated[Name, Doc("The prefix of names that must be unique in AWS, such as those of buckets.")]
+    company: Annotated[Name, Doc("The prefix of names in AWS, as in the stack COMPANY-prod.")]
     repository: Annotated[str, _REPOSITORY, Doc("The Git repository that Argo CD reads.")]
     registry: Registry = ""
     release: Release = ""
     path: Annotated[Folder, Doc("The rendered folder in the repository.")] = "platform/eks/rendered"
     datadog_site: Annotated[str, Parsed(_parse_site), Doc("The site of your Datadog organisation.")] = "datadoghq.com"
-    team: Annotated[Label, Doc("The tag `team` of resources and monitors.")] = "platform"
+    team: Annotated[Label, Doc("The tag `team` in AWS and on monitors. Changing it replaces all nodes.")] = "platform"
     notify: Annotated[tuple[Handle, ...], Doc("The recipients of the monitors.")] = ()
 
 
@@ -73,8 +73,8 @@ class Hub(Shared):
 class Cluster:
     """The control plane."""
 
-    version: MinorVersion
-    log_days: Annotated[Retention, Doc("The retention of the control plane's logs.")] = 365
+    version: Annotated[MinorVersion, Doc("The version of Kubernetes.")]
+    log_days: Annotated[Retention, Doc("The days for which the control plane's logs are kept.")] = 365
     allow_from: Annotated[tuple[Cidr, ...], Doc("The networks that may reach the private API server.")] = ()
 
 
@@ -84,10 +84,10 @@ class NodeGroup:
 
     name: Name
     instance_types: Annotated[tuple[str, ...], Range(least=1), Doc("Types of one architecture.")] = ("m7i.large",)
-    min_size: Annotated[int, Range(least=0), Doc("The number of nodes.")] = 3
+    min_size: Annotated[int, Range(least=0), Doc("The number of nodes. No autoscaler changes it.")] = 3
     max_size: Annotated[Count, Doc("The limit for scaling by hand.")] = 6
     disk_gib: Annotated[int, Range(least=20), Doc("The size of the encrypted root volume.")] = 50
-    version: Annotated[str, Doc("The minor version during an upgrade; default: the cluster's.")] = ""
+    version: Annotated[str, Doc("An older minor version during an upgrade; default: the cluster's.")] = ""
 
 
 @spec_class
@@ -106,7 +106,7 @@ class Permission:
     """A rule of a persona, as in a Kubernetes Role."""
 
     resources: Annotated[tuple[str, ...], Range(least=1), Doc("As kubectl names them: pods/log, deployments.apps.")]
-    verbs: Annotated[tuple[str, ...], Range(least=1)]
+    verbs: Annotated[tuple[str, ...], Range(least=1), Doc("Such as get or delete. Wildcards are not allowed.")]
 
 
 @spec_class
@@ -114,17 +114,17 @@ class Persona:
     """A kind of user: the permissions of other personas, and its own in the cluster and in granted namespaces."""
 
     why: str
-    includes: tuple[Label, ...] = ()
-    cluster: tuple[Permission, ...] = ()
-    namespaced: tuple[Permission, ...] = ()
+    includes: Annotated[tuple[Label, ...], Doc("The personas whose rights it also has.")] = ()
+    cluster: Annotated[tuple[Permission, ...], Doc("Its rights in the cluster and all namespaces.")] = ()
+    namespaced: Annotated[tuple[Permission, ...], Doc("Its rights in the namespaces of its grant.")] = ()
 
 
 @spec_class
 class Grant:
     """A persona for an IAM role."""
 
-    persona: Label
-    role: RoleArn
+    persona: Annotated[Label, Doc("break-glass, sre, viewer, developer, ci, or one of `personas`.")]
+    role: Annotated[RoleArn, Doc("An existing role in the cluster's account.")]
     namespaces: Annotated[
         tuple[Label, ...], Doc("Where its namespaced permissions apply; default: the applications'.")
     ] = ()
@@ -138,7 +138,7 @@ class Waiver:
     persona: Label
     escalations: Annotated[tuple[str, ...], Range(least=1), Doc("As `sightline eks access` names them.")]
     why: Annotated[str, Pattern(r"(?s).*\S.*", help="give the reason")]
-    until: Date
+    until: Annotated[Date, Doc("Its last day. Afterwards `check` fails, but the rights stay.")]
 
 
 @spec_class
@@ -152,7 +152,7 @@ class Access:
         Doc("The roles that manage keys and buckets. Include the one that deploys."),
     ]
     personas: Annotated[Mapping[str, Persona], Doc("Further personas by name.")] = field(default_factory=dict)
-    waivers: tuple[Waiver, ...] = ()
+    waivers: Annotated[tuple[Waiver, ...], Doc("Exceptions for rights that lead to further rights.")] = ()
     permissions_boundary: Annotated[
         str,
         Pattern(
@@ -167,7 +167,7 @@ class Access:
 class Budget:
     """The monthly budget of the account, or in a shared one, of the environment."""
 
-    monthly_usd: Count
+    monthly_usd: Annotated[Count, Doc("It counts the whole account, unless that is shared.")]
     notify: Annotated[
         tuple[Annotated[str, Pattern(r"[^@\s]+@[^@\s]+\.[^@\s]+", help="write an email address")], ...],
         Doc("The email addresses for alerts of AWS Budgets."),
@@ -189,7 +189,7 @@ class Shop:
 class Application:
     """An application of yours: a namespace that denies all traffic but DNS, and a folder that Argo CD applies."""
 
-    name: Annotated[Label, Doc("Also the name of its namespace.")]
+    name: Annotated[Label, Doc("The name of the application and its namespace.")]
     path: Annotated[Folder, Doc("Its manifests, kustomization or chart in the repository.")]
     vault: Annotated[bool, Doc("Whether the Vault Agent Injector serves the namespace.")] = False
     host: Annotated[Domain | None, Doc("The name of its Ingress, in `network.dns_zone`; it gets a certificate.")] = None
@@ -197,8 +197,8 @@ class Application:
     allow_from: Annotated[tuple[Cidr, ...], Doc("The networks that may reach its load balancer.")] = ()
     certificate: Annotated[CertificateArn | None, Doc("An existing one for `host`, which may be in any zone.")] = None
     port: Annotated[Count, Doc("The port at which its load balancer reaches its pods.")] = 8080
-    connections: tuple[Connection, ...] = ()
-    kinds: Annotated[tuple[Kind, ...], Doc("Further kinds that it may create in its namespace.")] = ()
+    connections: Annotated[tuple[Connection, ...], Doc("Servers outside the cluster that its pods reach.")] = ()
+    kinds: Annotated[tuple[Kind, ...], Doc("Further kinds that it may create, as GROUP/KIND.")] = ()
     canary: Annotated[bool, Doc("Whether Argo Rollouts runs its releases, and Sightline judges them.")] = False
     repository: Annotated[
         Annotated[str, _REPOSITORY] | None, Doc("The Git repository that has `path`; default: that of the specs.")
@@ -220,11 +220,11 @@ class Application:
 
 @spec_class
 class SyncWindow:
-    """A time in which Argo CD may, or may not, change the applications."""
+    """A time in which Argo CD may, or may not, change the applications. `schedule` is its start, in cron."""
 
     kind: Literal["allow", "deny"]
     schedule: Annotated[str, Pattern(r"[\w*/,-]+( [\w*/,-]+){4}", help="write five fields of cron: 0 8 * * 1-5")]
-    duration: Annotated[str, Pattern(r"[0-9]+h([0-9]+m)?|[0-9]+m", help="write 8h or 30m")]
+    duration: Annotated[str, Pattern(r"[0-9]+h([0-9]+m)?|[0-9]+m", help="write 8h or 30m"), Doc("Such as 8h.")]
     time_zone: str = "UTC"
 
 
@@ -244,13 +244,17 @@ class Trail:
 
     bucket: BucketName
     prefix: Annotated[
-        str, Pattern(r"(?!(.*/)?AWSLogs(/|$))([\w.=+@-]+(/|$))*", help="write the folders before AWSLogs/, if any")
+        str,
+        Pattern(r"(?!(.*/)?AWSLogs(/|$))([\w.=+@-]+(/|$))*", help="write the folders before AWSLogs/, if any"),
+        Doc("The trail's S3 key prefix."),
     ] = ""
     organization: Annotated[
         str, Pattern("(o-[a-z0-9]{10,32})?", help="write its ID: o-a1b2c3d4e5"), Doc("For an organization's trail.")
     ] = ""
     kms_key: Annotated[
-        str, Pattern(r"(arn:aws:kms:[a-z0-9-]+:[0-9]{12}:key/[\w-]+)?", help="write the ARN of the key, not an alias")
+        str,
+        Pattern(r"(arn:aws:kms:[a-z0-9-]+:[0-9]{12}:key/[\w-]+)?", help="write the ARN of the key, not an alias"),
+        Doc("The trail's key, if it has one."),
     ] = ""
 
 
@@ -259,9 +263,9 @@ class Secops:
     """The detector of `sightline secops`, and the delivery of this environment's audit logs to it."""
 
     trail: Annotated[Trail | None, Doc("An existing trail; without one, the stack creates one.")] = None
-    keep_days: Annotated[Retention, Doc("The retention of the logs in the stack's bucket.")] = 365
+    keep_days: Annotated[Retention, Doc("The days after which logs expire. They can be recovered for 30 more.")] = 365
     notify: Annotated[tuple[Handle, ...], Doc("The recipients of its monitors; default: the hub's.")] = ()
-    memory_gib: Annotated[Count, Doc("The memory of the detector's pod.")] = 2
+    memory_gib: Annotated[Count, Doc("The detector's memory. It may use half for what it learns.")] = 2
     options: Annotated[
         tuple[
             Annotated[
@@ -281,24 +285,31 @@ class Secops:
 class EnvironmentSpec:
     """An environment. Its name is also that of its cluster and of its Argo CD agent."""
 
-    name: Name
+    name: Annotated[Name, Doc("The name of the environment and its cluster.")]
     account: Annotated[str, Pattern("[0-9]{12}", help="write the 12 digits of the account, in quotes")]
-    region: Annotated[str, REGION]
+    region: Annotated[str, REGION, Doc("The AWS region. China and GovCloud are not supported.")]
     network: Network
     cluster: Cluster
     access: Access
     budget: Budget
-    production: Annotated[bool, Doc("Stricter checks; unless it is the hub, `revision` must be pinned.")] = False
-    revision: Annotated[str, _REVISION, Doc("What Argo CD deploys.")] = "main"
-    hub: Hub | None = None
-    node_groups: tuple[NodeGroup, ...] = (NodeGroup("system"),)
+    production: Annotated[bool, Doc("Stricter checks, and safer settings for nodes, volumes and backups.")] = False
+    revision: Annotated[
+        str,
+        _REVISION,
+        Doc(
+            "What Argo CD deploys. In production, except in the hub, it must be a full commit hash or a tag that ends"
+            " with a version. Write refs/tags/v1.2.0 if a branch could have that name."
+        ),
+    ] = "main"
+    hub: Annotated[Hub | None, Doc("What all environments share. Only the hub has this section.")] = None
+    node_groups: Annotated[tuple[NodeGroup, ...], Doc("It must have `system`, for add-ons.")] = (NodeGroup("system"),)
     karpenter: Karpenter = field(default_factory=Karpenter)
     addons: Addons = field(default_factory=Addons)
-    shop: Shop | None = None
+    shop: Annotated[Shop | None, Doc("Deploys the sample shop.")] = None
     applications: tuple[Application, ...] = ()
-    sync_windows: tuple[SyncWindow, ...] = ()
-    signing: Signing | None = None
-    secops: Secops | None = None
+    sync_windows: Annotated[tuple[SyncWindow, ...], Doc("When Argo CD may, or may not, sync by itself.")] = ()
+    signing: Annotated[Signing | None, Doc("Installs Kyverno, to admit only signed images.")] = None
+    secops: Annotated[Secops | None, Doc("Detects attacks in the audit logs.")] = None
     tags: Annotated[Mapping[str, str], Doc("Further tags for its resources in AWS.")] = field(default_factory=dict)
 
     @property

@@ -10,7 +10,7 @@ from typing import Annotated
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
-from sightline_core.spec import Codes, Pattern, Spec, read_spec_text, spec_class
+from sightline_core.spec import Codes, Doc, Pattern, Spec, read_spec_text, spec_class
 from sightline_eks.model.field_types import Date
 from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.revisions import MOVING, is_range
@@ -20,32 +20,34 @@ INVALID = Code(
     "EKS001",
     "invalid spec",
     "A spec or the table of versions has an unknown or missing field, or a value of the wrong type.",
-    fix="Fix the field in the message. `docs/eks/spec.md` lists all fields.",
+    fix="Fix the field in the message. `sightline schema eks` lists all fields, as do `eks-hub` and `eks-versions`.",
 )
 MAX_SKEW = 3
 """The number of minor versions that a kubelet may be behind the API server."""
 DATA = Path(__file__).resolve().parents[1] / "data"
+_Source = Annotated[str, Doc("Where the entry comes from, such as the URL of a release.")]
 
 
 @spec_class
 class Minor:
-    """A minor version of Kubernetes on EKS, with the last days of its support.
+    """A minor version of Kubernetes on EKS, with the last days of its support."""
 
-    `amis_after` is the last release of the AMIs that is known to be too old for it.
-    """
-
-    standard_support: Date
+    standard_support: Annotated[Date, Doc("The last day of standard support.")]
     extended_support: Date
-    source: str
-    amis_after: Annotated[str, Pattern("(v[0-9]{8})?", help="write a release of the AMIs: v20260505")] = ""
+    source: _Source
+    amis_after: Annotated[
+        str,
+        Pattern("(v[0-9]{8})?", help="write a release of the AMIs: v20260505"),
+        Doc("The last release of the AMIs that has no image for it. `readiness` fails up to that one."),
+    ] = ""
 
 
 @spec_class
 class Addon:
     """An EKS add-on, with its version for each minor. Without one, EKS installs its default version."""
 
-    source: str
-    versions: Mapping[str, str] = field(default_factory=dict)
+    source: _Source
+    versions: Annotated[Mapping[str, str], Doc("Its version for each minor.")] = field(default_factory=dict)
 
 
 @spec_class
@@ -55,8 +57,8 @@ class Chart:
     repository: str
     chart: str
     version: str
-    source: str
-    kubernetes: tuple[str, ...] = ()
+    source: _Source
+    kubernetes: Annotated[tuple[str, ...], Doc("The oldest and the newest minor that its makers support.")] = ()
 
 
 @spec_class
@@ -65,7 +67,7 @@ class Image:
 
     repository: str
     tag: str
-    source: str
+    source: _Source
 
 
 @spec_class
@@ -73,7 +75,7 @@ class Ami:
     """The version of a family of AMIs."""
 
     version: str
-    source: str
+    source: _Source
 
 
 @spec_class

@@ -96,7 +96,7 @@ def check_kinds(env: Environment) -> Iterator[Problem]:
     "add-on that cannot be installed",
     "An add-on has a name or a namespace that is taken, fields that contradict each other, no version, or a role that "
     "is too wide or exists already. It would replace a part of the platform, or fail in Argo CD or CloudFormation.",
-    fix="Follow the help of the finding. `docs/eks/addons.md` describes the fields.",
+    fix="Follow the help of the finding. `sightline schema eks addons` describes the fields.",
 )
 def check_addons(env: Environment) -> Iterator[Problem]:
     """Report the names, the fields and the roles of `addons.own` and `addons.eks`."""

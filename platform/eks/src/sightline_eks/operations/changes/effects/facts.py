@@ -200,7 +200,7 @@ NOT_COMPARED_STEPS = ("Before you merge, make it readable and run this again, or
 
 # The hub
 _AGENTS_FIRST = (
-    f"Hold `images.argocd-principal` at the old version in versions.yaml, as {_GITOPS} shows. Lock, render and merge.",
+    f"Keep `images.argocd-principal` at the old version in versions.yaml, as {_GITOPS} shows. Lock, render and merge.",
     "Promote each pinned environment to that commit. Its agent upgrades itself, and is then disconnected.",
     "When all agents run the new version, remove that entry. Lock, render, merge, and sync or promote the hub.",
 )
