@@ -15,8 +15,9 @@ PAGE = (SPECS.parents[1] / "docs/eks/access.md").read_text()
 
 def test_the_page_lists_all_personas_and_escalations():
     """Waivers use these names."""
-    assert set(re.findall(r"(?m)^\| `([\w-]+)` \|", PAGE)) == {*read_builtin_personas(), *ESCALATIONS}
-    assert [name for name, escalation in ESCALATIONS.items() if f"| `{name}` | {escalation.why} |" not in PAGE] == []
+    assert set(re.findall(r"(?m)^\| `([\w-]+)` \|", PAGE)) == set(read_builtin_personas())
+    listed = PAGE.partition("They are ")[2].partition(".")[0]
+    assert set(re.findall(r"`([\w-]+)`", listed)) == set(ESCALATIONS)
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ from tests.eks.fleets import SPECS, copy_specs, fleet_of, write_test_lock
 from tests.support import fast_yaml as yaml
 
 TODAY = dt.date(2026, 12, 1)
-GUIDE = (SPECS.parents[1] / "docs/eks/install-addon.md").read_text()
+GUIDE = (SPECS.parents[1] / "docs/eks/addons.md").read_text()
 CHARTS, MANAGED = (yaml.safe_load(text)["addons"] for text in re.findall(r"```yaml\n(.*?)```", GUIDE, re.DOTALL))
 ADDONS = {"own": CHARTS["own"] + MANAGED["own"], "eks": MANAGED["eks"]}
 APPLICATIONS = yaml.safe_load(KINDS)["applications"]
