@@ -1,6 +1,6 @@
 """Every page and anchor of the manual that the product prints or stores exists.
 
-The monitors of the shop, Vault and signing compose their runbooks' addresses, so the tests of those monitors check them.
+The monitors of the shop, Vault and signing compose their runbooks' addresses, so their own tests check those.
 """
 
 import re
@@ -41,7 +41,7 @@ ADDRESSES = find_addresses()
 def test_the_search_finds_messages_monitors_and_provenance():
     assert {
         "docs/eks/README.md#add-an-environment",
-        "docs/runbooks/eks/hub-down.md",
+        "docs/runbooks/eks/pods-crashing.md",
         "docs/slsa.md#other-builds",
     } <= set(ADDRESSES)
 

@@ -38,11 +38,13 @@ def test_the_guide_to_slos(cli):
 
 def test_the_guide_to_monitors(cli, backend):
     monitor, project, test = list_blocks("datadog/README.md", "yaml")
-    push, adopt = list_blocks("datadog/README.md", "console")
-    pushed, refused = list_blocks("datadog/README.md", "text")
+    push, plan, adopt = list_blocks("datadog/README.md", "console")
+    pushed, planned, refused = list_blocks("datadog/README.md", "text")
     write("monitors/monitor.queue.yaml", monitor)
     write("sightline.yaml", project)
     assert run_block(cli, push, 0, 0) >= read_lines(pushed)
+    write("monitors/monitor.queue.yaml", monitor.replace("100", "200"))
+    assert run_block(cli, plan, 1) >= read_lines(planned)
     write("monitors/monitor.queue.yaml", monitor + "options: {new_group_delay: 60}\n")
     assert refused in cli("check", 1).text
     write("monitors/monitor.queue.yaml", monitor)

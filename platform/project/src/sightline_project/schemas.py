@@ -77,6 +77,9 @@ KINDS = {
         is_result=True,
     ),
     "watch-json": Kind(
-        "sightline_investigation.watch.model:Message", "A message of `investigate --watch`", is_result=True
+        "sightline_investigation.watch.model:Message",
+        "A message of `investigate --watch`",
+        "Times are Unix milliseconds.",
+        is_result=True,
     ),
 }

@@ -106,6 +106,8 @@ class SloResult:
         burst: the mean number of bad events that the test expects together.
         outage_minutes: those in which the stable version was far worse than usual.
         requests_needed: the further requests that a version needs to pass, if it is as good as the stable one.
+        endpoint: the one with the most additional bad events.
+        trace: a bad request of the new version.
     """
 
     key: str
@@ -126,6 +128,8 @@ class Report:
     """The verdict on a version. Times are Unix seconds.
 
     Attributes:
+        verdict: never `not_judged`, which only a single SLO can be.
+        summary: the answer as a sentence.
         tolerance: in error budgets.
         is_final: whether it is useless to wait for more data.
         first_seen: when the version sent its first event.
@@ -133,6 +137,7 @@ class Report:
         stable_versions: those that it is compared with.
         compared_with_before: whether it runs alone, and is compared with the hour before it.
         requests_needed: the most that an SLO needs.
+        notes: what makes the answer weaker, or was not read.
     """
 
     service: str

@@ -145,7 +145,7 @@ def _run_checks(
 
 @contextmanager
 def _sending(environ: Mapping[str, str]) -> Iterator[Callable[[Check, RunResult], None]]:
-    """Send results through a spool that lasts as long as the command."""
+    """Send results through a queue that lasts as long as the command."""
     from sightline_synthetics.delivery import Outbox
 
     with tempfile.TemporaryDirectory() as folder, Outbox.open(Path(folder) / "spool.db", environ) as outbox:

@@ -15,7 +15,7 @@ VERSION = "sightline/v1"
 
 Name = Annotated[str, Pattern(check_model.NAME.pattern, help=check_model.NAME_HELP)]
 Tag = Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)]
-Filled = Annotated[str, Pattern(r"(?s).+", help="give it a text, or leave it out")]
+Filled = Annotated[str, Pattern(r"[\s\S]+", help="give it a text, or leave it out")]
 FileName = Annotated[str, Pattern(r"[^\x00]+", help="use a path, relative to this file")]
 SecretName = Annotated[str, Pattern("[A-Za-z_][A-Za-z0-9_]*", help="use the name of a secret, such as BACKUP_TOKEN")]
 Wait = Annotated[float, Parsed(value_parsers.parse_wait, help="use a duration of at most 5m, such as 500ms or 10s")]

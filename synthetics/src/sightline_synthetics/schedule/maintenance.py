@@ -22,6 +22,7 @@ from sightline_synthetics import check_model
 from sightline_synthetics.schedule.windows import Recurrence, Window
 
 FILE = "maintenance.yaml"
+VERSION = "sightline/v1"
 MAX_RECURRING_DURATION_S = 31 * 86_400
 _DAYS = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 _DURATION = Form("smhdw", "[0-9]{1,4}", several=True)
@@ -168,7 +169,7 @@ def load_maintenance(directory: Path, known: Collection[check_model.Check]) -> M
         return Maintenance()
     sources = {str(file): read_text(file)}
     codes = Codes(INVALID_WINDOW)
-    spec, findings = read_spec_text(MaintenanceSpec, sources[str(file)], str(file), codes, version="sightline/v1")
+    spec, findings = read_spec_text(MaintenanceSpec, sources[str(file)], str(file), codes, version=VERSION)
     if spec is None:
         return Maintenance((), tuple(ordered(findings)), sources)
     lines = sources[str(file)].split("\n")

@@ -18,6 +18,7 @@ from sightline_core.spec.reader import shape_of
 from sightline_core.spec.scalars import Flag, Shape, Spelled, Text
 from sightline_core.spec.structures import Either, Field, Fields, Items, Names
 
+_SHORT_NAMES: dict[type, str] = {Flag: "boolean", Spelled: "scalar"}
 _JSON_TYPES = {str: "string", int: "integer", float: "number", bool: "boolean", NoneType: "null"}
 _ATTRIBUTE = re.compile(r"^ {4}(\w+(?:, \w+)*): (.*(?:\n {8}.*)*)", re.MULTILINE)
 
@@ -95,13 +96,9 @@ def _name_type(shape: Shape) -> str:
             return f"mapping[{_name_type(shape.item)}]"
         case Either():
             return " or ".join(map(_name_type, shape.shapes))
-        case Flag():
-            return "boolean"
-        case Spelled():
-            return "scalar"
         case Text(parsed=Parsed(scalars=scalars)) if scalars:
             return "string or number"
-    return re.sub("^an? ", "", shape.wanted)
+    return _SHORT_NAMES.get(type(shape)) or re.sub("^an? ", "", shape.wanted)
 
 
 def _describe_format(shape: Shape) -> str:

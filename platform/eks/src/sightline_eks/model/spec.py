@@ -137,7 +137,7 @@ class Waiver:
     name: Label
     persona: Label
     escalations: Annotated[tuple[str, ...], Range(least=1), Doc("As `sightline eks access` names them.")]
-    why: Annotated[str, Pattern(r"(?s).*\S.*", help="give the reason")]
+    why: Annotated[str, Pattern(r"\s*\S[\s\S]*", help="give the reason")]
     until: Annotated[Date, Doc("Its last day. Afterwards `check` fails, but the rights stay.")]
 
 
