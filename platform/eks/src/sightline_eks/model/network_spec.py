@@ -105,7 +105,11 @@ class Network:
         Cidr, Doc("The addresses of Services: a private /12 to /24 that pods need not reach. It cannot change later.")
     ] = SERVICE_CIDR
     prefix_delegation: Annotated[
-        bool, Doc("Whether nodes take addresses in blocks of 16. Turn it off in small or fragmented subnets.")
+        bool,
+        Doc(
+            "Whether nodes take addresses in blocks of 16. Turn it off in small or fragmented subnets; "
+            "nodes then hold fewer pods."
+        ),
     ] = True
     routes: Annotated[tuple[TransitRoute, ...], Doc("Created in a new VPC; only verified in an existing one.")] = ()
     vpc_id: Annotated[Annotated[str, _match_id("vpc")] | None, Doc("An existing VPC.")] = None

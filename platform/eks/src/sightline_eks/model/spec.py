@@ -54,7 +54,9 @@ class Shared:
     release: Release = ""
     path: Annotated[Folder, Doc("The rendered folder in the repository.")] = "platform/eks/rendered"
     datadog_site: Annotated[str, Parsed(_parse_site), Doc("The site of your Datadog organisation.")] = "datadoghq.com"
-    team: Annotated[Label, Doc("The tag `team` in AWS and on monitors. Changing it replaces all nodes.")] = "platform"
+    team: Annotated[
+        Label, Doc("The tag `team` in AWS and on monitors. Changing it replaces every node of every cluster.")
+    ] = "platform"
     notify: Annotated[tuple[Handle, ...], Doc("The recipients of the monitors.")] = ()
 
 
