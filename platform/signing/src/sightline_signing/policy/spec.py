@@ -115,7 +115,11 @@ class Key:
         str, Doc("Only for signing: awskms:///alias/NAME, hashivault://NAME, env://VARIABLE or an encrypted file.")
     ] = ""
     log: Annotated[
-        bool, Doc("Whether signatures must be in the transparency log. `max_age` and `not_after` need this.")
+        bool,
+        Doc(
+            "Whether signatures must be in the transparency log. `max_age` and `not_after` need this. "
+            "With `sigstore: public`, signing then publishes them permanently."
+        ),
     ] = False
     bare_payloads: Annotated[
         bool,
@@ -290,7 +294,13 @@ class PolicySpec:
 
     signers: Annotated[Mapping[str, SignerSpec], Doc("The keys and CI jobs that you trust, by name.")]
     rules: Annotated[tuple[Rule, ...], Range(least=1)]
-    sigstore: Annotated[str, Doc("`public`, or a trust file from `sightline signing trust`.")] = "public"
+    sigstore: Annotated[
+        str,
+        Doc(
+            "`public`, or a trust file from `sightline signing trust`. Signing with a key publishes nothing there, "
+            "unless the key has `log: true`."
+        ),
+    ] = "public"
     revoked: Annotated[
         tuple[Digest, ...],
         Doc("Digests that are refused, whoever signed them. Also list that of each platform of an image."),
