@@ -36,8 +36,8 @@ def test_the_spec_compiles() -> None:
 @pytest.mark.parametrize(
     ("page", "title"),
     [
-        ("start/ci", "Comments on pull requests"),
-        ("start/area-commands", ""),
+        ("start/ci", "Comments and hooks"),
+        ("start/reference", "Without a project"),
         ("slo/import", "Take over SLOs from Datadog"),
         ("slo/import", "From Pyrra"),
         ("slo/status", "Status"),

@@ -11,7 +11,7 @@ from tests.datadog.sync.builders import Api, assert_findings, change, declared, 
 from tests.support.tables import table
 
 NEW, OLD = "POST /api/v1/monitor/validate", "POST /api/v1/monitor/1/validate"
-WAITS = ["info DDP011: Datadog cannot validate 1 monitor before their dependencies are pushed"]
+WAITS = ["info DDP011: Datadog cannot validate 1 monitor whose dependencies are not pushed yet"]
 USER = change("create monitor a", None, {"query": "${slo:old}"})
 PERCENTILE = change("create monitor a", None, {"query": "p99:http.time{*}"})
 

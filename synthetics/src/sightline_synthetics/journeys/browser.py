@@ -73,7 +73,8 @@ def require_browser(path: str) -> None:
     shells = [folder.with_name(folder.name.replace("chromium", "chromium_headless_shell")) for folder in folders]
     if not Path(path).is_file() and not any(shell.is_dir() for shell in shells):
         install = f"{shlex.quote(sys.executable)} -m playwright install --only-shell chromium"
-        raise BrowserMissingError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
+        fix = f"set SIGHTLINE_CHROMIUM to the path of one, install Chromium or Chrome, or run: {install}"
+        raise BrowserMissingError("Chromium not found", help=fix)
 
 
 def require_libraries(launch_error: str) -> None:

@@ -69,7 +69,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
         message = f"{count_of(len(failures), 'monitor')} not validated by Datadog, such as {key}: {why}"
         problems.append(Diagnostic(NOT_VALIDATED, Severity.WARNING, message, help=NOT_VALIDATED.help, url=url))
     if waiting := len(monitors) - len(ready):
-        message = f"Datadog cannot validate {count_of(waiting, 'monitor')} before their dependencies are pushed"
+        message = f"Datadog cannot validate {count_of(waiting, 'monitor')} whose dependencies are not pushed yet"
         problems.append(Diagnostic(NOT_VALIDATED, Severity.INFO, message, url=url))
     return replace(plan, problems=(*plan.problems, *problems))
 
