@@ -22,7 +22,7 @@ def run_block(cli, block, *exit_codes):
 
 
 def read_lines(text):
-    return set(re.sub(r"\(\d+\)", "(ID)", text).splitlines())
+    return set(re.sub(r"\(\d+\)", "(ID)", text).splitlines()) - {"…"}
 
 
 def test_the_guide_to_slos(cli):
@@ -64,6 +64,14 @@ def test_the_guide_to_prometheus(cli):
     start, render, _, _, routes = list_blocks("slo/prometheus.md", "console")
     _, started, rendered, *_ = list_blocks("slo/prometheus.md", "text")
     assert run_block(cli, start, 0) >= read_lines(started)
+    spec = Path("slos/billing.yaml").read_text()
+    own_queries, replaced = re.subn(
+        r"(?m)^    sli:.*\n(?:      .*\n)*", list_blocks("slo/prometheus.md", "yaml")[1], spec
+    )
+    assert replaced == 1
+    write("slos/billing.yaml", own_queries)
+    cli("check")
+    write("slos/billing.yaml", spec)
     assert run_block(cli, render, 0, 0) >= read_lines(rendered)
     assert "receiver: pager" in cli(routes.removeprefix("sightline ").partition(" > ")[0]).out
     write("slos/gate.yaml", list_blocks("slo/status.md", "yaml")[0])

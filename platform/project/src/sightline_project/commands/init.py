@@ -1,6 +1,6 @@
 """Start a project: sightline.yaml, an SLO with tests, a dashboard and a GitHub workflow.
 
-With --prometheus, the project is for that server, and its SLO reads OpenTelemetry's standard metrics.
+With --prometheus, it is for that server, has no dashboard, and its SLO reads OpenTelemetry's standard metrics.
 Inside a project, add the SLOs and dashboards of further services. No file is overwritten. Exit code 3 if --discover
 finds no service.
 """

@@ -153,7 +153,8 @@ def _explain_service(server: Server, requests: OtelRequests) -> Problem:
             message = f"{missing}; `{spelling.label(label)}` of `{other.counter}` is {_format_values(names)}"
             return message, suggestion(requests.service, names, "set `service` in `otel:` to the name that it sends")
     message = "the server has none of OpenTelemetry's standard metrics of requests"
-    return message, "check that the service has served a request, and that its metrics reach this server"
+    fix = "check that the service has served a request, and that its metrics reach this server"
+    return message, f"{fix}; for other metrics, write your own queries in `sli.events`"
 
 
 def _explain_filters(server: Server, requests: OtelRequests) -> Problem | None:
