@@ -87,6 +87,7 @@ def report_deployment(transport: Transport, deployment: Deployment) -> tuple[str
         SightlineError: Datadog did not answer (the deployment may have been recorded), or refuses all requests.
     """
     what = f"report the deployment of {deployment.service}"
+    # A request that may have arrived is not repeated, because the deployment would count twice in the DORA metrics.
     answer = require_available(transport.request("POST", PATH, body=deployment.body()), what)
     if not answer.ok:
         return "", answer.errors

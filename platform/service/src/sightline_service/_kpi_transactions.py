@@ -175,6 +175,7 @@ def _bind_in_client(driver: Any) -> Iterator[bool]:
     """Have the driver quote the values, without which a query holds only one statement. Yield whether it does."""
     psycopg = sys.modules.get("psycopg")
     if not psycopg or not isinstance(driver, psycopg.Connection):
+        # SQLAlchemy's adapter of an asynchronous driver is neither class, so each statement takes its own round trip.
         extensions = sys.modules.get("psycopg2.extensions")
         yield extensions is not None and isinstance(driver, extensions.connection)
         return

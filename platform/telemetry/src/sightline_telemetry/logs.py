@@ -223,6 +223,7 @@ def configure(settings: Settings, find_ids: FindIds) -> None:
     structlog.configure(
         processors=chain,
         wrapper_class=structlog.make_filtering_bound_logger(level),
+        # Our loggers bypass `logging`, so their info lines survive a Celery worker's default root level, WARNING.
         logger_factory=lambda name="": NamedWriter(writer, name),
         cache_logger_on_first_use=True,
     )

@@ -155,6 +155,7 @@ class Request(request_scope.Scope):
     @property
     def is_late(self) -> bool:
         """Whether it has taken so long that a caller who has gone counts as timed out."""
+        # A caller that leaves during a quick request is no failure, because people also just close a page.
         return self.elapsed_s >= self.reporter.caller_timeout_s
 
     def adopt(self, entry: SpanHandle | None) -> None:

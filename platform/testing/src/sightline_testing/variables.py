@@ -22,6 +22,7 @@ DESTINATION = re.compile(
     r"|SIGHTLINE_(AGENT_URL|OTLP_URL|DOGSTATSD)"
 )
 # What keeps telemetry from the tests, or makes Java ask a cloud's metadata service.
+# OTEL_SDK_DISABLED is not removed, because it may hold back an exporter that the plugin cannot redirect.
 _UNWANTED = re.compile(
     r"DD_(TRACE|SPAN)_(SAMPLE_RATE|SAMPLING_\w+|RATE_LIMIT|COMPUTE_STATS)|DD_(TRACE|APM_TRACING)_ENABLED"
     r"|DD_DOGSTATSD_DISABLE|OTEL_TRACES_SAMPLER(_ARG)?|SIGHTLINE_LOG_FILE"

@@ -332,6 +332,7 @@ def _decide_implemented(verdict: Verdict, day: date) -> tuple[Implemented, str]:
         return Implemented.UNKNOWN, f"needs a declaration dated after the failure of {max(failures)}"
     if verdict.status is Status.PROVEN or verdict.declarations:
         return Implemented.YES, ""
+    # A supplementary pass shows nothing here, because tools such as Prowler map their tests to controls loosely.
     shown = any(item.state is State.PASSED and not item.check.supplementary for item in verdict.evidence)
     return Implemented.PARTLY if shown else Implemented.UNKNOWN, ""
 

@@ -99,6 +99,8 @@ def find_calls(outgoing: str, entries: str) -> str:
     - `wrapper`: a client library that uses another, or that repeats a call; the inner spans are the calls;
     - `connection`: one to a store that was opened before a call;
     - `part`: any other connection, or the transport of a call that has an outer span, such as a database's HTTP.
+
+    Opening a connection is a step of the call that needs it, so counting its span too would count that call twice.
     """
     return f"""
     WITH answered AS MATERIALIZED (

@@ -121,7 +121,8 @@ class _Exporter(OTLPMetricExporter):
 class OtelMeter:
     """Creates an instrument of the SDK for each metric that is used.
 
-    A forked child starts its own totals, as another instance of the service.
+    A forked child starts its own totals, as another instance of the service. Each process needs its own
+    `service.instance.id`, because a receiver would mix up the totals of two workers in one series.
     """
 
     def __init__(self, settings: Settings, instance: str) -> None:

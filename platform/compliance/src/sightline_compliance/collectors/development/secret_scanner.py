@@ -27,6 +27,7 @@ _FORMS = {
 }
 _PATTERNS = {kind: re.compile(form, re.ASCII) for kind, form in _FORMS.items()}
 _IN_URL = re.compile(r"://[\w.%+-]{0,64}:([\w.~%+!=-]{8,255})@([\w.-]{1,255})", re.ASCII)
+# A host without a dot, such as `db`, counts as local, because its password is usually one for development.
 _LOCAL_HOST = re.compile(r"[^.]*|127\.[0-9.]+|(.*\.)?(example(\.\w+)?|test|invalid|localhost)")
 
 # The patterns for named values are applied to the text in lower case, and each begins with fixed text.
