@@ -5,7 +5,7 @@
         sightline/suppress-KUBE012: "a batch job behind no Service (until 2027-01-31)"
 
 This suppresses all KUBE012 findings of the object. The reason is required, the date is optional. Unused annotations are
-reported.
+reported, so that old ones do not pile up.
 """
 
 from __future__ import annotations

@@ -53,6 +53,7 @@ def explain_refusal(kind: str, *, application: bool) -> str:
     """Return why an application, or else an add-on, may not declare `GROUP/KIND`; empty if it may."""
     escalations = find_escalations([(api_resources.name_plural(kind), "create")])
     escalation = _STEERED_BY_GROUP.get(kind.partition("/")[0]) or next(iter(escalations), "")
+    # Nothing may declare a Namespace, because its labels hold the Pod Security level that the platform sets.
     if kind == "/Namespace" or (application and kind in {"/LimitRange", "/ResourceQuota"}):
         return "the platform creates the namespace and its limits"
     if application and (is_cluster_wide(kind) or CLUSTER_PREFIX.search(kind)):

@@ -85,6 +85,7 @@ def _configure_rekor(instance: Instance, generation: int) -> Json:
     return {
         "namespace": {"name": instance.namespace},
         "fullnameOverride": name,
+        # Rekor's variant for AWS is not used, because it would need a MySQL database.
         "image": {"flavor": "posix"},
         "serviceAccount": {"automount": False},
         "resources": request_resources("512Mi"),

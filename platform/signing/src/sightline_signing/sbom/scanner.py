@@ -73,6 +73,7 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
     with tempfile.TemporaryDirectory(prefix="sightline-scan-") as folder:
         file, settings = Path(folder, "sbom.json"), Path(folder, "grype.yaml")
         atomic_files.write_text(file, json.dumps(_include_root(sbom)))
+        # grype gets an empty configuration, so that it reads no `.grype.yaml`, which could hide a vulnerability.
         atomic_files.write_text(settings, "{}\n")
 
         def run(*arguments: str, failure: str, fix: str) -> tuple[bytes, list[str]]:

@@ -27,7 +27,10 @@ def matches(pattern: str, path: str) -> bool:
 
 
 def find_overlaps(mounts: Sequence[str], taken: Sequence[str] = ()) -> Iterator[tuple[int, str]]:
-    """Yield the index of each mount that is at, below or above a taken or earlier one, and that one."""
+    """Yield the index of each mount that is at, below or above a taken or earlier one, and that one.
+
+    Such a mount cannot be created, because Vault refuses nested mounts.
+    """
     seen: set[str] = set()
     below: dict[str, str] = {}
     for index, mount in enumerate((*taken, *mounts), -len(taken)):
