@@ -55,6 +55,7 @@ class Health:
     def add(self, cause: Cause) -> Health:
         """Return the health after one more run."""
         if cause.verdict is Verdict.BROKEN:
+            # A run without an answer says nothing about the site, so it must not displace one of the last three.
             return replace(self, unanswered=self.unanswered + 1)
         return Health((*self.failures, cause is Cause.FAILED)[-OUT_OF:])
 

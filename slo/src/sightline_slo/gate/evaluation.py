@@ -44,7 +44,8 @@ class Verdict:
     def freezes(self) -> bool:
         """Whether it freezes deployments. An unknown value does, unless the SLO is merely idle: no error, no page.
 
-        Alerts that the rule asks about and that are not evaluated count as an error.
+        A quiet or new service must be deployable, but one that has no events and pages may be dead.
+        Alerts that the rule asks about and that are not evaluated count as an error, because they cannot fire.
         """
         status = self.status
         failed = status.error or (self.rule.alerting and status.describe_unevaluated(self.rule.alerting))

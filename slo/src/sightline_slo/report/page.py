@@ -1,4 +1,7 @@
-"""The monthly report as a single HTML file, in the style of the status page."""
+"""The monthly report as a single HTML file, in the style of the status page.
+
+It has no scripts and loads nothing, so that it can be sent as an attachment.
+"""
 
 from __future__ import annotations
 

@@ -195,6 +195,7 @@ class Network:
         answer = self.note_status(request.method, request.url, role, status, mocked=request in self.mocked)
         if role is Role.PAGE:
             self.last_page = answer
+            # Such an answer leaves the browser on the previous page, so it can explain a later failure, like a 4xx.
             if status in _NO_CONTENT - self.allowed and request.method == "GET":
                 self._add(ErrorAnswer(method="GET", url=request.url, role=role, status=status))
 

@@ -223,6 +223,7 @@ class Tally:
 
     def add_missed(self, at_s: float, method: str, name: str, ms: float, count: int) -> None:
         """Count the wait of missed visits among the times of an endpoint."""
+        # A missed visit sends no request, but leaving it out would make the percentiles look better than they are.
         self.find(_clean(method), _clean(name)).add_time(ms, count)
         self.timeline.add(at_s, _build_judged(ms, count))
 

@@ -244,6 +244,7 @@ class Scheduler:
         only a few checks, and a monitor that wants two locations needs them to be the same ones.
         """
         health = {name: self._health.get(name, Health()) for name in self._waiting[lane]}
+        # A check that is already failing gets no priority, so that it cannot crowd out the others.
         candidates = [name for name in health if health[name].suspect]
         if not candidates and self._last_verdict[lane] is Verdict.FAILED:
             candidates = sorted(name for name in health if not health[name].failing)

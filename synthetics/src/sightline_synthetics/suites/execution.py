@@ -176,6 +176,7 @@ class Execution:
         if journey is None or item is None:
             return attempt.refuse(SightlineError("; ".join(error.message for error in self._session.errors) or _GONE))
         self._streak = self._streak + 1 if time.monotonic() - self._ended < IDLE_S else 0
+        # A test with `retry=False` is always recorded, because it may not be repeated to get the evidence.
         may_pause = journey.retry and not (self._session.wants_traces or attempt.request.observer)
         self._worker.session.paused = may_pause and self._streak >= BUSY_AFTER
         try:

@@ -277,6 +277,7 @@ class AlertingSpec:
     page_alert: Annotated[AlertSpec, Doc("Alerts that need attention at once.")] = AlertSpec()
     ticket_alert: Annotated[AlertSpec, Doc("Alerts that can wait for working hours.")] = AlertSpec()
     budget_alert: Annotated[BudgetAlertSpec | None, Doc("An alert on the used part of the error budget.")] = None
+    # This is off by default, because Datadog does not document whether a composite may consist of SLO alerts.
     combine: Annotated[bool, Doc("Whether one Datadog monitor pages for all paging windows.")] = False
     impact: Annotated[str, Doc("What users suffer, for the page. Datadog's is cut to 500 characters.")] = ""
     evaluation_delay: Annotated[
