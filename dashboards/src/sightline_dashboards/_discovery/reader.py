@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_datadog.answers import Partial, parse_metric_names, parse_tags, read_answer
 from sightline_datadog.names import normalize_metric, normalize_service
 from sightline_datadog.series import Data, Failed, read_series
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from sightline_datadog.transport_protocol import Transport
 
+Value = TypeVar("Value")
 WINDOW_S = 86400
-_LASTING = frozenset({401, 403, 429})
-"""After these statuses, the same kind of request would fail again."""
 
 
 @dataclass(slots=True)
@@ -31,42 +31,37 @@ class Reader:
     def list_callees(self, env: str) -> dict[str, list[str]]:
         """Return the services that each service calls, with those that a tracer has named after a library."""
         query = {"env": env, "start": self.now - WINDOW_S, "end": self.now}
-        body = self._read("the calls between services", "apm_read", "/api/v1/service_dependencies", query) or {}
-        return {
-            normalize_service(caller): sorted(
-                {normalize_service(str(name)) for name in pick_list(body, caller, "calls")}
-            )
-            for caller in body
-        }
+        path = "/api/v1/service_dependencies"
+        return self._read("the calls between services", "apm_read", path, _parse_callees, query=query) or {}
 
     def list_metrics(self, service: str, env: str) -> list[str]:
         """Return the names of a service's metrics. Datadog allows 100 such lists an hour."""
         query = {"from": self.now - WINDOW_S, "tag_filter": f"env:{env} AND service:{service}"}
-        names = pick_list(self._read("the list of metrics", "metrics_read", "/api/v1/metrics", query), "metrics")
+        names = self._read("the list of metrics", "metrics_read", "/api/v1/metrics", parse_metric_names, query=query)
         # Datadog stores no other names, and another one could not be part of a query.
-        return sorted(name for name in map(str, names) if name and name == normalize_metric(name))
+        return [name for name in names or () if name and name == normalize_metric(name)]
 
     def read_type(self, metric: str) -> str:
         """Return `count`, `rate`, `gauge` or `distribution`; empty if it is not known."""
-        return pick_text(self._read("the types of metrics", "metrics_read", f"/api/v1/metrics/{metric}", {}), "type")
+        return pick_text(self._read("the types of metrics", "metrics_read", f"/api/v1/metrics/{metric}", dict), "type")
 
     def list_tags(self, metric: str, service: str, env: str) -> list[str]:
         """Return the tags that a service gives a metric, as `key:value`."""
         query = {"window[seconds]": WINDOW_S, "filter[tags]": f"env:{env},service:{service}"}
-        body = self._read("the tags of metrics", "metrics_read", f"/api/v2/metrics/{metric}/all-tags", query)
-        return list(map(str, pick_list(body, "data", "attributes", "tags")))
+        path = f"/api/v2/metrics/{metric}/all-tags"
+        return self._read("the tags of metrics", "metrics_read", path, parse_tags, query=query) or []
 
     def has_percentiles(self, metric: str) -> bool:
         """Whether Datadog computes the percentiles of a distribution, which it does not without a configuration."""
-        body = self._read("the configurations of metrics", "metrics_read", f"/api/v2/metrics/{metric}/tags", {})
+        body = self._read("the configurations of metrics", "metrics_read", f"/api/v2/metrics/{metric}/tags", dict)
         return pick(body, "data", "attributes", "include_percentiles") is True
 
     def has_logs(self, search: str) -> bool | None:
         """Whether a log matches a search; None if that is not known."""
         times = {"from": str((self.now - WINDOW_S) * 1000), "to": str(self.now * 1000)}
         request = {"filter": {"query": search, **times}, "page": {"limit": 1}}
-        body = self._read("the logs", "logs_read_data", "/api/v2/logs/events/search", {}, request)
-        return None if body is None else bool(pick_list(body, "data"))
+        path = "/api/v2/logs/events/search"
+        return self._read("the logs", "logs_read_data", path, lambda body: bool(body["data"]), body=request)
 
     def have_data(self, queries: Sequence[str]) -> list[bool | None]:
         """Return whether each metric query has data; None if that is not known."""
@@ -77,20 +72,39 @@ class Reader:
             found.append(None if isinstance(result, Failed) else isinstance(result, Data))
         return found
 
-    def _read(self, what: str, scope: str, path: str, query: dict[str, Any], body: object = None) -> Any:
-        """Return the body of the answer; None if the request failed."""
+    def _read(
+        self,
+        what: str,
+        scope: str,
+        path: str,
+        parse: Callable[[Any], Value],
+        *,
+        query: Mapping[str, object] | None = None,
+        body: object = None,
+    ) -> Value | None:
+        """Return what `parse` finds in the answer; None if the request failed, or gave up before it found anything."""
         if what in self._refusals:
             self.failures.append(self._refusals[what])
             return None
-        parameters = [(name, str(value)) for name, value in query.items()]
+        parameters = [(name, str(value)) for name, value in (query or {}).items()]
         answer = self.transport.request("POST" if body else "GET", path, query=parameters, body=body)
-        if answer.ok and isinstance(answer.body, dict):
-            return answer.body
         # A metric without a configuration has this status.
         if answer.status == 404 and path.endswith("/tags"):
-            return {}
-        fix = f"; the application key needs `{scope}`" if answer.status in {401, 403} else ""
-        self.failures.append(f"{what}: {answer.errors}{fix}")
-        if answer.status in _LASTING:
-            self._refusals[what] = self.failures[-1]
-        return None
+            return None
+        result = read_answer(answer, parse)
+        if isinstance(result, Failed):
+            self.failures.append(f"{what}: {result.describe(scope)}")
+            if result.is_lasting:
+                self._refusals[what] = self.failures[-1]
+            return None
+        if isinstance(result, Partial) and not result.value:
+            self.failures.append(f"{what}: {result.reason}")
+            return None
+        return result.value
+
+
+def _parse_callees(body: Any) -> dict[str, list[str]]:
+    return {
+        normalize_service(caller): sorted({normalize_service(str(name)) for name in pick_list(entry, "calls")})
+        for caller, entry in body.items()
+    }

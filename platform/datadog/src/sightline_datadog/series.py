@@ -23,6 +23,7 @@ MAX_BATCH_QUERIES = 30
 MAX_BATCH_LENGTH = 7000
 """Characters in the URL; the Cluster Agent keeps to this, to avoid a 414 (`autoscalers/processor.go`)."""
 _REFUSED = frozenset({400, 413, 414})
+_MAX_REASON_LENGTH = 300
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +64,18 @@ class Failed:
     reason: str
     answer: Answer
     refused: bool = False
+
+    @property
+    def is_lasting(self) -> bool:
+        """Whether the next request to the same endpoint would fail too, for its keys or its rate limit."""
+        return self.answer.status in {401, 403, 429}
+
+    def describe(self, scope: str) -> str:
+        """Return the reason in one line; `scope` is what the endpoint needs."""
+        status = self.answer.status
+        if status in {401, 403}:
+            return f"status {status}; the application key must be valid and have the scope `{scope}`"
+        return self.reason[:_MAX_REASON_LENGTH]
 
     def as_error(self, what: str) -> SightlineError:
         """Return the error for what was attempted, such as `read the history`."""

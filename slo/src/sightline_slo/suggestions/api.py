@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_datadog.answers import Complete, parse_metric_names, read_answer
 from sightline_datadog.series import QUERY_PATH, Data, Failed, read_series, roll_up
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from numpy.typing import NDArray
 
@@ -48,13 +49,12 @@ class Api:
 
     def list_services(self, env: str | None) -> list[str]:
         """Return the services of an environment, or of all."""
-        body = self._get("/api/v2/apm/services", {"filter[env]": env or "*"})
-        return sorted(((body.get("data") or {}).get("attributes") or {}).get("services") or ())
+        return self._list("/api/v2/apm/services", {"filter[env]": env or "*"}, _parse_services)
 
     def list_operations(self, scope: str, since: int) -> list[str]:
         """Return the operations that have trace metrics within a filter of tags."""
-        body = self._get("/api/v1/metrics", {"from": str(since), "tag_filter": scope})
-        names = [name for name in body.get("metrics") or () if name.startswith("trace.") and name.endswith(".hits")]
+        metrics = self._list("/api/v1/metrics", {"from": str(since), "tag_filter": scope}, parse_metric_names)
+        names = [name for name in metrics if name.startswith("trace.") and name.endswith(".hits")]
         return sorted(name.removeprefix("trace.").removesuffix(".hits") for name in names)
 
     def read_groups(
@@ -81,11 +81,12 @@ class Api:
                 counts[index, (second - start) // step_s] += count
         return counts
 
-    def _get(self, path: str, query: dict[str, str]) -> dict[str, Any]:
+    def _list(self, path: str, query: dict[str, str], parse: Callable[[Any], list[str]]) -> list[str]:
         answer = self.request("GET", path, query=list(query.items()))
-        if not answer.ok or not isinstance(answer.body, dict):
-            raise RequestError(f"cannot read {path}", where=answer.where, why=answer.errors)
-        return answer.body
+        result = read_answer(answer, parse)
+        if not isinstance(result, Complete):
+            raise RequestError(f"cannot read {path}", where=answer.where, why=result.reason)
+        return result.value
 
     def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
         """Send a request, and raise the errors that would affect the next ones too."""
@@ -101,3 +102,7 @@ class Api:
             self._limit = RateLimitError(message, where=answer.where, why=answer.errors, help="try again later")
             raise self._limit
         return answer
+
+
+def _parse_services(body: Any) -> list[str]:
+    return sorted(((body["data"] or {}).get("attributes") or {}).get("services") or ())

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypeVar
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy
+from sightline_datadog.answers import Partial, read_answer
 from sightline_datadog.series import Failed, Result, read_batch
 from sightline_datadog.transport_protocol import Answer, Transport
 from sightline_investigation.model import Gap
@@ -54,6 +55,8 @@ class Api:
     ) -> T | None:
         """Return the parsed answer, `if_absent` for status 404, or None with a gap. A search has a `body`.
 
+        What a partial answer has is returned too, with a gap.
+
         Raises:
             SightlineError: the first request gets no answer, or its keys are refused.
         """
@@ -68,13 +71,13 @@ class Api:
         self._note_status(endpoint, answer)
         if answer.status == 404 and if_absent is not None:
             return if_absent
-        if not (problem := _find_problem(answer, endpoint.scope)):
-            try:
-                return parse(answer.body)
-            except (AttributeError, LookupError, TypeError, ValueError):
-                problem = "unexpected form of the answer"
-        self.report(endpoint.signal, f"{endpoint.path}: {problem}", needed=endpoint.needed)
-        return None
+        result = read_answer(answer, parse)
+        if isinstance(result, Failed):
+            self._report_failure(endpoint, result)
+            return None
+        if isinstance(result, Partial):
+            self.report(endpoint.signal, f"{endpoint.path}: {result.reason}", needed=endpoint.needed)
+        return result.value
 
     def read_batch(self, endpoint: Endpoint, queries: Sequence[str], start: int, end: int) -> list[Result]:
         """Return the results of metric queries between two Unix seconds, or none with a gap; errors as in `read`."""
@@ -87,11 +90,16 @@ class Api:
             return []
         if isinstance(first := results[0], Failed):
             self._note_status(endpoint, first.answer)
-            problem = _find_problem(first.answer, endpoint.scope) or first.reason[:200]
-            self.report(endpoint.signal, f"{endpoint.path}: {problem}", needed=endpoint.needed)
+            self._report_failure(endpoint, first)
             return []
         self.answered = True
         return results
+
+    def _report_failure(self, endpoint: Endpoint, failure: Failed) -> None:
+        reason = failure.describe(endpoint.scope)
+        if failure.answer.status == 429:
+            reason = f"status 429, the rate limit is used up (scope `{endpoint.scope}`); try again later"
+        self.report(endpoint.signal, f"{endpoint.path}: {reason}", needed=endpoint.needed)
 
     def _report_silence(self, endpoint: Endpoint, error: NoAnswerError) -> None:
         if not self.answered:
@@ -113,11 +121,3 @@ class Api:
         """Add a gap."""
         self.gaps.append(Gap(signal, reason))
         self.complete &= not needed
-
-
-def _find_problem(answer: Answer, scope: str) -> str:
-    if answer.status in {401, 403}:
-        return f"status {answer.status}; the application key must be valid and have the scope `{scope}`"
-    if answer.status == 429:
-        return f"status 429, the rate limit is used up (scope `{scope}`); try again later"
-    return "" if answer.ok else answer.errors[:200]

@@ -13,6 +13,7 @@ from typing import Any
 
 import numpy as np
 
+from sightline_datadog.answers import parse_metric_names
 from sightline_datadog.names import normalize_service
 from sightline_datadog.series import QUERY_PATH, Data, split_batches
 from sightline_investigation.metrics.series import (
@@ -68,7 +69,7 @@ _PATTERNS: dict[Role, re.Pattern[str]] = {
 
 def list_metrics(api: Api, since_ms: int) -> list[str]:
     """Return the names of the active metrics."""
-    names = api.read(_NAMES, lambda body: sorted(map(str, body["metrics"] or ())), {"from": since_ms // 1000})
+    names = api.read(_NAMES, parse_metric_names, {"from": since_ms // 1000})
     return [f"trace.{name}.hits" for name in _COMMON_OPERATIONS] if names is None else names
 
 
