@@ -23,6 +23,7 @@ class SearchAlert:
     at: At = field(default=(0, 0), compare=False)
     quote: str = field(default='"', compare=False, repr=False)
     written: str = field(default="", compare=False, repr=False)
+    doubles_backslashes: bool = field(default=False, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,23 +1,22 @@
 r"""Parses searches of logs, RUM, CI, audit and other events: `service:web -status:ok @http.status_code:[400 TO 499]`.
 
-A search is a quoted string in the monitor's query, so its own quotes are written `\"`. Terms are kept as written.
+Terms are kept as written. In a search, `\"` is a literal quote. A monitor's query has its search in a string, which
+adds one level of escapes, so there `\"` begins a phrase.
 https://docs.datadoghq.com/logs/explorer/search_syntax/
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from dataclasses import replace
 
 from sightline_datadog.query import tree
 from sightline_datadog.query.boolean import Dialect, add_brackets, negate, parse_or
 from sightline_datadog.query.filters import parse_values
 from sightline_datadog.query.problems import QuerySyntaxError
+from sightline_datadog.query.scanner import Scanner
 
-if TYPE_CHECKING:
-    from sightline_datadog.query.scanner import Scanner
-
-PHRASE = r"\\\"(?:[^\"\\]|\\[^\"])*\\\"|\"(?:[^\"\\]|\\.)*\""
+PHRASE = r"\"(?:[^\"\\]|\\.)*\""
 _TERM = re.compile(rf"(?:{PHRASE}|\\.|\[[^\]\[()]*\]|\{{[^}}{{()]*\}}|[^\s()\"])+", re.DOTALL)
 _SIGN = re.compile(r"NOT\b|[-!](?![-!\s]|$)")
 _OPERATOR = re.compile(r"(?:AND|OR)(?![^\s()])")
@@ -31,6 +30,22 @@ def parse_search(scanner: Scanner) -> tree.Filter:
     if not scanner.at_end():
         scanner.fail("unexpected text after the search", help="`)` without `(`")
     return search
+
+
+def parse_quoted_search(scanner: Scanner, quote: str) -> tree.Filter:
+    """Parse the inside of a string in a monitor's query, which ends with the scanner's text.
+
+    A problem has its position in that text. The terms after an escape have theirs in the text without escapes.
+    """
+    start = scanner.position
+    escape = re.compile(rf"\\([\\\"{quote}])")
+    try:
+        return parse_search(Scanner(scanner.text[:start] + escape.sub(r"\1", scanner.text[start:]), start))
+    except QuerySyntaxError as error:
+        removed = {match.start() for match in escape.finditer(scanner.text, start)}
+        kept = [position for position in range(len(scanner.text) + 1) if position not in removed]
+        problem = error.problem
+        raise QuerySyntaxError(replace(problem, start=kept[problem.start], end=kept[problem.end])) from None
 
 
 def _parse_operand(scanner: Scanner) -> tree.Filter:

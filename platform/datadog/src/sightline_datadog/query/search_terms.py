@@ -20,7 +20,7 @@ FREE_TEXT, FULL_TEXT = "", "*"
 FREE_TEXT_KEYS = ("message", "@title", "@error.message", "@error.stack")
 """Where Datadog looks for a word without a key."""
 
-_KEY = re.compile(r'((?:\\[^"]|[^\\":])+):')
+_KEY = re.compile(r'((?:\\.|[^\\":])+):')
 _PIECE = re.compile(rf"({PHRASE})|\\?.", re.DOTALL)
 _ESCAPE = re.compile(r"\\(.)", re.DOTALL)
 _RANGE = re.compile(r"([\[{])\s*(\S+)\s+TO\s+(\S+)\s*([\]}])")
