@@ -17,6 +17,7 @@ MAX_WAIT_S = 360
 """As long as the retries wait for a limit that others have used up."""
 MAX_FAILURES = 3
 _SHARES = 3
+_MONITORS_PATH = "/api/v1/monitor"
 
 
 @dataclass(slots=True)
@@ -71,6 +72,9 @@ class ThrottledTransport(ClientTransport):
 
     def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
         """Send a request, unless it is known to fail. Once the server has answered, its silence is status 503."""
+        # Their list makes up for a failure by a smaller page, or else ends the read.
+        if path == _MONITORS_PATH:
+            return super().request(method, path, query=query, body=body)
         route = find_route(method, path)
         if route in self._closed:
             return self._closed[route]

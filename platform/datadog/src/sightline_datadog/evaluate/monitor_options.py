@@ -14,6 +14,8 @@ from sightline_datadog.query.monitor import window_seconds
 
 GROUP_RETENTION_S = 24 * 3600
 """https://docs.datadoghq.com/monitors/configuration/#group-retention-time: 24 hours unless set."""
+CHECK_RETENTION_S = 48 * 3600
+"""https://docs.datadoghq.com/monitors/guide/troubleshooting-no-data/: the groups of service checks stay longer."""
 RENOTIFY_ENDS_S = 30 * 3600
 """https://docs.datadoghq.com/monitors/notify/#renotify: without a limit it ends 30 hours after the first alert."""
 
@@ -80,7 +82,7 @@ def read_options(body: Mapping[str, Any]) -> MonitorOptions:
         no_data_after_s=after,
         new_group_delay_s=_group_delay(query, options),
         resolve_after_s=_seconds(options, "timeout_h", 3600) or None,
-        retention_s=_retention(options.get("group_retention_duration")),
+        retention_s=read_retention_s(body),
         renotify_s=every or None,
         renotify_times=times if isinstance(times, int) else None,
         renotify_states=frozenset(_STATUSES[status] for status in statuses if status in _STATUSES)
@@ -134,6 +136,10 @@ def _seconds(options: Mapping[str, Any], key: str, unit: int) -> int:
     return int(value * unit) if isinstance(value, int | float) and 0 < value < _MAX_OPTION_VALUE else 0
 
 
-def _retention(value: object) -> int:
+def read_retention_s(body: Mapping[str, Any]) -> int:
+    """Return how long a monitor keeps a group that has no data."""
+    if body.get("type") == "service check":
+        return CHECK_RETENTION_S
+    value = (body.get("options") or {}).get("group_retention_duration")
     seconds = parse_seconds(value.strip(), _RETENTION) if isinstance(value, str) else None
     return GROUP_RETENTION_S if seconds is None else seconds

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.http_client.responses import NoAnswerError
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.responses import extract
@@ -18,6 +19,9 @@ if TYPE_CHECKING:
 WITH_DOWNTIMES = (("with_downtimes", "true"),)
 WITH_STATES = (("group_states", "all"), *WITH_DOWNTIMES)
 """The parameters that add to a monitor what `monitor_groups` reads."""
+_PAGE_SIZES = (1000, 500, 250, 125, 25)
+"""Each divides the one before, because pages are asked for by their number."""
+_TIMEOUTS = frozenset({408, 504})
 
 
 def list_monitors(transport: Transport, query: Query = ()) -> list[dict[str, Any]]:
@@ -27,6 +31,33 @@ def list_monitors(transport: Transport, query: Query = ()) -> list[dict[str, Any
         SightlineError: a page was refused, did not come, or is no list of monitors.
     """
     return [{**entry, "id": int(entry["id"])} for entry in list_entries(transport, Kind.MONITOR, query)]
+
+
+def list_monitors_with_states(transport: Transport) -> Iterator[dict[str, Any]]:
+    """Yield all monitors `WITH_STATES`. Many groups can make a page time out, so the pages then become smaller.
+
+    Raises:
+        SightlineError: a page was refused, or even the smallest did not come.
+    """
+    endpoint = ENDPOINTS[Kind.MONITOR]
+    size, *smaller = _PAGE_SIZES
+    offset = 0
+    while True:
+        query = (*WITH_STATES, ("page_size", str(size)), ("page", str(offset // size)))
+        try:
+            answer = transport.request("GET", endpoint.page(0).path, query=query)
+        except NoAnswerError as error:
+            if not (error.timeout and error.maybe_done and smaller):
+                raise
+            answer = None
+        if answer is None or (answer.status in _TIMEOUTS and smaller):
+            size = smaller.pop(0)
+            continue
+        entries = extract(answer, endpoint.parse_page, "list monitors").entries
+        yield from entries
+        if len(entries) < size:
+            return
+        offset += size
 
 
 def read_monitor(transport: Transport, monitor_id: int) -> dict[str, Any] | None:

@@ -19,12 +19,14 @@ _STATUS_NAMES = {
 }
 
 
-def shown_groups(group_states: Mapping[Group, GroupState]) -> dict[str, Any]:
+def shown_groups(group_states: Mapping[Group, GroupState], *, is_multi: bool = False) -> dict[str, Any]:
     """Return Datadog's `state`: one entry for each group that was seen with data, `*` for a simple monitor.
 
-    A group that is NOT EVALUATED here is `Unknown` there.
+    A multi alert whose groups have all aged out has none. A group that is NOT EVALUATED here is `Unknown` there.
     """
-    seen = {group: state for group, state in group_states.items() if state.reported is not None or not group}
+    seen = {
+        group: state for group, state in group_states.items() if state.reported is not None or not (group or is_multi)
+    }
     return {
         "groups": {",".join(group) or "*": _format_group(",".join(group) or "*", own) for group, own in seen.items()}
     }
@@ -32,9 +34,14 @@ def shown_groups(group_states: Mapping[Group, GroupState]) -> dict[str, Any]:
 
 def add_overall_state(body: dict[str, Any], groups: Mapping[Group, GroupState]) -> dict[str, Any]:
     """Return a monitor with its state, which is that of its worst group."""
-    group_state = worst_group(groups)
-    state = _STATUS_NAMES[group_state.state] if group_state else "No Data"
-    return {**body, "overall_state": state, "overall_state_modified": iso(group_state.since) if group_state else None}
+    worst = worst_group(groups)
+    if worst is None:
+        return {**body, "overall_state": "No Data", "overall_state_modified": None}
+    since = worst.since
+    # A monitor alerts from its first group on, but only recovers with its last.
+    if worst.state is not State.OK:
+        since = min(group.since for group in groups.values() if group.state is worst.state)
+    return {**body, "overall_state": _STATUS_NAMES[worst.state], "overall_state_modified": iso(since)}
 
 
 def _format_group(name: str, group_state: GroupState) -> dict[str, Any]:

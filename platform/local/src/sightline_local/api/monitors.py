@@ -103,7 +103,7 @@ class Monitors(Handlers):
         states, now = _read_states(request), self._backend.now_s()
         monitor = await self._load(request)
         groups = await run_in_threadpool(self._backend.group_states.groups, str(monitor["id"]))
-        monitor = add_overall_state(monitor, groups) | _format_state(groups, states)
+        monitor = add_overall_state(monitor, groups) | _format_state(monitor, groups, states)
         silenced = await run_in_threadpool(downtime_match.list_silenced, self._objects, monitor, now)
         if silenced:
             monitor["options"] = {
@@ -132,7 +132,7 @@ class Monitors(Handlers):
         by_monitor = await run_in_threadpool(self._backend.group_states.every, [monitor["id"] for monitor in kept])
         groups = [(body, by_monitor.get(str(body["id"]), {})) for body in kept]
         listed = [
-            add_overall_state(body, own) | _format_state(own, states) | {"matching_downtimes": []}
+            add_overall_state(body, own) | _format_state(body, own, states) | {"matching_downtimes": []}
             for body, own in groups
         ]
         if request.query_params.get("with_downtimes") == "true":
@@ -228,11 +228,13 @@ def _link_assets(assets: Sequence[dict[str, Any]], number: int) -> Sequence[dict
     return [{**asset, "monitor_id": number} for asset in assets]
 
 
-def _format_state(groups: Mapping[Group, GroupState], states: AbstractSet[str]) -> dict[str, Any]:
+def _format_state(
+    monitor: Mapping[str, Any], groups: Mapping[Group, GroupState], states: AbstractSet[str]
+) -> dict[str, Any]:
     """Return `state` with the groups in the requested states; empty if none were requested."""
     if not states:
         return {}
-    shown = shown_groups(groups)["groups"]
+    shown = shown_groups(groups, is_multi=bool(monitor.get("multi")))["groups"]
     kept = {name: group for name, group in shown.items() if "all" in states or group["status"].lower() in states}
     return {"state": {"groups": kept}}
 
