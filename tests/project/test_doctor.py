@@ -28,7 +28,7 @@ def metrics(backend):
 @pytest.mark.parametrize(
     ("query", "code", "message"),
     [
-        ("avg:queue.depth{env:prod} by {service}", 0, "1 of 1 metric queries have data"),
+        ("avg:queue.depth{env:prod} by {service}", 0, "no fault found in the queries of 1 of 1"),
         ("default_zero(avg:queue.dept{*})", 1, "did you mean `queue.depth`"),
         ("avg:queue.depth{env:prd}", 1, "did you mean `env:prod`"),
         ("sum:trace.http.request.errors{service:billing}", 1, "has the operations flask.request"),
@@ -45,7 +45,7 @@ def test_a_query_without_data_gets_the_nearest_name(cli, api, query, code, messa
     ("path", "message"),
     [
         ("/api/v2/validate_keys", "DD_APP_KEY is refused"),
-        ("/api/v1/query", "timeseries_query is missing"),
+        ("/api/v1/query", "the scope `timeseries_query`"),
     ],
 )
 def test_a_refusal_names_the_key_or_the_permission(cli, api, path, message):

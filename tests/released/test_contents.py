@@ -128,13 +128,14 @@ def test_each_environment_keeps_its_budget_in_the_stored_series(file):
 
 
 @each_stored("audit.json.gz")
-def test_the_stored_report_of_an_audit_fits_todays_report(file):
-    """No command reads a report yet. Written again, it has all that it had."""
+def test_the_stored_report_of_an_audit_fits_todays_report(file, tmp_path):
+    """Written again, it has all that it had, and as a baseline it knows all of its faults."""
+    from sightline_project.audit.baseline import read_baseline
     from sightline_project.audit.model import Entry, Report, Service
     from sightline_project.audit.text import format_json
-    from sightline_project.doctor.findings import Finding, Health
-    from sightline_project.doctor.inspection import read_time
-    from sightline_project.doctor.replay import Agreement, Replay
+    from sightline_project.health.findings import Finding, Health
+    from sightline_project.health.record import read_time
+    from sightline_project.health.replay import Agreement, Replay
 
     def parse_entry(verdict, findings, replay, **fields):
         findings = tuple(Finding(Health(row["verdict"]), row["check"], row["evidence"], row["fix"]) for row in findings)
@@ -149,3 +150,7 @@ def test_the_stored_report_of_an_audit_fits_todays_report(file):
     services = [Service(**service) for service in data["unwatched_services"]]
     report = Report(data["source"], read_time(data["at"]), entries, services, data["left_out"], data["complete"])
     assert list(list_differences(stored, json.loads(format_json(report)))) == []
+    (tmp_path / "audit.json").write_text(json.dumps(stored))
+    faulty = {(entry.kind, entry.id) for entry in entries if entry.health.is_fault}
+    assert faulty
+    assert read_baseline(tmp_path / "audit.json").entries.keys() == faulty

@@ -13,7 +13,7 @@ from sightline_datadog.transport import ClientTransport
 from sightline_project.audit import runner
 from sightline_project.audit.checkpoint import Checkpoint
 from sightline_project.audit.text import list_details
-from tests.project.audit.organisation import CASES, EXPECTED, fill
+from tests.project.audit.organisation import CASES, EXPECTED, REQUESTS, fill
 from tests.project.files import write, write_project
 from tests.slo.backend import Backend, Proxy, Said
 
@@ -92,7 +92,7 @@ def test_it_only_reads_by_operations_of_datadogs_client(cli, proxy):
         ("/integration/", FORBIDDEN, "no failed span", "integrations_read"),
         ("/v2/events/", FORBIDDEN, None, "events_read"),
         ("/notification_rule", FORBIDDEN, "routed", "notification_rules"),
-        ("backup.duration", Said(400, {"errors": ["too large"]}, {}), "nightly", "too large (1 not"),
+        ("backup.duration", Said(400, {"errors": ["query timeout"]}, {}), "nightly", "query timeout (1 not"),
         ("backup.duration", Said(200, {"status": "error", "error": "slow"}, {}), "nightly", "slow (1 not"),
         ("/v1/query", Said(200, "<html>", {}), "steady", "unexpected form"),
         (
@@ -143,7 +143,7 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
 @pytest.mark.parametrize(
     ("selection", "code", "words"),
     [
-        ("--team logs", 1, "10 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 3 no fault found"),
+        ("--team logs", 1, "12 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 5 no fault found"),
         ("--team web --tag case:nightly --all", 0, "no fault found: nightly"),
         ("--tag case:its-alert", 1, "shop.orders.failures"),
         ("--tag case:check", 3, "1 not checked"),
@@ -170,14 +170,65 @@ def test_without_the_list_of_monitors_there_is_no_report(cli, proxy):
     assert not result.out
 
 
+# Where `doctor` says that it differs from the audit.
+NEVER_HAD_DATA = {"a sibling", "another kind of status", "any rare event", "a contradiction", "not launched"}
+WITHOUT_HANDLE = {"no handle", "recovery only"}
+ONLY_IN_DATADOG = {"routed", "part", "muted"}
+ANY_WRONG_HANDLE = {"one wrong handle"}
+
+
 @pytest.mark.slow
 @pytest.mark.usefixtures("proxy")
-@pytest.mark.parametrize("name", ["ratio", "full window", "mistyped field", "renamed errors", "weekly"])
-def test_doctor_has_the_same_checks(cli, name):
-    query, expected, options = CASES[name]
+def test_doctor_fails_for_the_same_monitors(cli, monkeypatch):
+    monkeypatch.setattr("sightline_core.quantities._MAX_NAMES", 1000)
     write_project("monitors: monitors")
-    body = build_monitor(name, query, "@slack-a", tags=[], priority=None, options=options)
-    write("monitors/monitor.a.json", json.dumps(body))
-    verdicts = cli("doctor --json", 0 if name == "weekly" else 1).data
-    (failed,) = (verdict for verdict in verdicts if verdict["state"] != "ok" and "monitor a" in verdict["where"])
-    assert expected.partition(": ")[2] in failed["help"]
+    keys = {name: name.replace(" ", "-").lower() for name in CASES.keys() - ONLY_IN_DATADOG - {"a variable"}}
+    for name, key in keys.items():
+        query, _, given = CASES[name]
+        options = {option: value for option, value in given.items() if option != "message"}
+        body = build_monitor(name, query, given.get("message", "@slack-a"), tags=[], priority=None, options=options)
+        write(f"monitors/monitor.{key}.json", json.dumps(body))
+    failures = [verdict for verdict in cli("doctor --json", 1).data if verdict["state"] == "failed"]
+    said = {
+        name: " ".join(
+            f"{one['message']} {one['help']}" for one in failures if re.search(f"[./]{key}(.json|,|$)", one["where"])
+        )
+        for name, key in keys.items()
+    }
+    dead = {name for name in keys if VERDICTS[name] in {"cannot fire", "reaches nobody"}}
+    assert {name for name in keys if said[name]} == (dead - WITHOUT_HANDLE) | NEVER_HAD_DATA | ANY_WRONG_HANDLE
+    assert [name for name in dead - WITHOUT_HANDLE if EXPECTED[name].partition(": ")[2] not in said[name]] == []
+
+
+@pytest.mark.usefixtures("proxy")
+@pytest.mark.parametrize(("tags", "code"), [([], 1), (["sightline_accept:threshold"], 0)])
+def test_doctor_finds_an_slo_with_swapped_queries_unless_that_is_accepted(cli, tags, code):
+    write_project("monitors: monitors")
+    query = {"numerator": REQUESTS, "denominator": REQUESTS.replace("*", "status:200")}
+    slo = {"name": "a", "type": "metric", "query": query, "thresholds": [{"timeframe": "30d", "target": 99}]}
+    write("monitors/slo.a.json", json.dumps(slo | {"tags": tags}))
+    assert "all events as good" in cli("doctor", code).out
+
+
+@pytest.mark.usefixtures("proxy")
+def test_a_weekly_run_only_fails_for_what_is_new(cli):
+    cli("audit --no-replay --tag case:ratio -o known.json", 1)
+    assert "0 new, 0 mended, 1 known" in cli("audit --no-replay --tag case:ratio --baseline known.json", 0).out
+    other = cli("audit --no-replay --tag case:percent --baseline known.json", 1).out
+    assert "1 new, 0 mended, 0 known" in other
+    assert "the baseline is of" in other
+    assert "cannot read a file" in cli("audit --baseline missing.json", 2).text
+
+
+@pytest.mark.parametrize(
+    ("answer", "verdict"),
+    [
+        (Said(400, {"errors": ["configuration error :: type: disabled_tags :: location: filter"]}, {}), "cannot fire"),
+        (Said(400, {"errors": ["too large"]}, {}), "not checked"),
+        (Said(200, {"status": "error", "error": "Error parsing query"}, {}), "not checked"),
+    ],
+)
+def test_a_refusal_of_its_own_query_is_a_finding(cli, proxy, answer, verdict):
+    proxy.before = lambda _, __, path: answer if "backup.duration" in path else None
+    data = cli("audit --json --tag case:nightly", 1 if verdict == "cannot fire" else 3).data
+    assert (read_verdicts(data), data["complete"]) == ({"nightly": verdict}, True)

@@ -19,7 +19,7 @@ MONITOR = {"id": 1, "name": "a", "type": "query alert", "query": "avg(last_5m):a
 MONITOR |= {"created": OLD, "modified": OLD, "overall_state": "OK", "overall_state_modified": OLD}
 
 
-def audit(fields, answers=None, value=lambda _at, _now: 1, replays=0):
+def audit(fields, answers=None, value=lambda _at, _now: 1, replays=0, baseline=None):
     """Audit a monitor; `value` gives the point of a minute as it is known at a time."""
     clock = [NOW]
 
@@ -34,7 +34,7 @@ def audit(fields, answers=None, value=lambda _at, _now: 1, replays=0):
     usual = dict.fromkeys(["GET /api/v1/slo", "GET /api/v2/monitor/notification_rule", EVENTS], {"data": []})  # noqa: RUF024 - never changed
     usual |= {"GET /api/v1/monitor": [MONITOR | fields], "GET /api/v1/metrics": {"metrics": ["b"]}, QUERY: query}
     api = Api(usual | quality() | (answers or {}))
-    request = Request("here", max_replays=replays)
+    request = Request("here", max_replays=replays, baseline=baseline)
     return Audit(api, request, Checkpoint(None, 0), lambda _: None, clock=lambda: clock[0], sleep=sleep).run()
 
 
@@ -93,7 +93,7 @@ SLO = {"id": "s", "name": "s", "type": "monitor", "monitor_ids": [], "thresholds
         "one of two is broken": ({"message": "@slack-a @slack-b"}, quality("broken_at_handle"), "not checked"),
         "no Monitor Quality": ({}, {SEARCH: 500}, "not checked: Monitor Quality"),
         "a downtime": ({"matching_downtimes": [{"id": 7, "scope": ["*"]}]}, {}, "reaches nobody: by the downtime 7"),
-        "No Data despite points": ({"overall_state": "No Data"}, {}, "not checked: kept it in No Data"),
+        "No Data despite points": ({"overall_state": "No Data"}, {}, "cannot fire: although its data arrives"),
         "No Data for a moment": (
             {"overall_state": "No Data", "overall_state_modified": format_timestamp(NOW - 600)},
             {},
@@ -144,6 +144,7 @@ def test_old_points_are_only_late_with_evidence(fields, value, expected):
 NO_DATA = {"*": {"status": "No Data", "last_nodata_ts": NOW - 10 * DAY}}
 ONE_OF_TWO = {"host:a": {"status": "OK"}, "host:b": {"status": "Alert", "last_triggered_ts": NOW - 10 * DAY}}
 ALERTING = "not checked: it has alerted for 10 days; "
+WORKS = "no fault found: it has alerted for 10 days; "
 
 
 @table(
@@ -153,14 +154,15 @@ ALERTING = "not checked: it has alerted for 10 days; "
         "edited since": (triggered(10 * DAY, "Alert") | {"modified": format_timestamp(NOW - HOUR)}, ALERTING),
         "a warning": (triggered(10 * DAY, "Warn"), ALERTING),
         "one group": ({"state": {"groups": ONE_OF_TWO}}, ALERTING),
-        "No Data that notifies": ({"state": {"groups": NO_DATA}, "options": {"notify_no_data": True}}, ALERTING),
+        "No Data that notifies": ({"state": {"groups": NO_DATA}, "options": {"notify_no_data": True}}, WORKS),
         "No Data that does not": ({"state": {"groups": NO_DATA}}, "cannot fire"),
         "no groups": ({"overall_state": "Alert"}, "noisy: it has alerted for 90 days"),
         "no time": ({"overall_state": "Alert", "overall_state_modified": None}, "not checked: it is alerting now"),
         "an SLO alert": ({"type": "slo alert", "query": BURN_RATE} | triggered(10 * DAY, "Alert"), ALERTING),
         "a composite": ({"type": "composite", "query": "7 && 8"} | triggered(10 * DAY, "Alert"), ALERTING),
         "muted": (triggered(10 * DAY, "Alert") | {"matching_downtimes": [{"scope": ["*"]}]}, "reaches nobody"),
-        "recovered": (triggered(10 * DAY), "cannot fire"),
+        "recovered and edited": (triggered(10 * DAY) | {"modified": format_timestamp(NOW - DAY)}, "cannot fire"),
+        "too few": (triggered(10 * DAY, "Alert") | {"query": "sum(last_1h):sum:a{*} < 1"}, WORKS),
     },
 )
 def test_a_monitor_that_is_alerting_can_fire(fields, expected):
@@ -174,7 +176,10 @@ def test_a_monitor_that_is_alerting_can_fire(fields, expected):
 
 @pytest.mark.parametrize(("status", "verdict"), [("Alert", "not checked"), ("OK", "cannot fire")])
 def test_a_composite_can_fire_if_its_part_is_alerting(status, verdict):
-    monitors = [MONITOR | triggered(10 * DAY, status), MONITOR | {"id": 2, "type": "composite", "query": "1 && 1"}]
+    monitors = [
+        MONITOR | triggered(100 * DAY if status == "OK" else DAY, status),
+        MONITOR | {"id": 2, "type": "composite", "query": "1 && 1"},
+    ]
     report = audit({}, {"GET /api/v1/monitor": monitors}, value=lambda *_: None)
     assert [entry.health for entry in report.entries] == [verdict, verdict]
 
@@ -218,7 +223,7 @@ def test_pages_are_replayed_first():
     assert "the replay left out 1 metric monitor" in str(report.left_out)
 
 
-@pytest.mark.parametrize("content", ["", "[]", '{"version": 1}', '{"version": 1, "began": 5, "findings": {"a": [1]}}'])
+@pytest.mark.parametrize("content", ["", "[]", '{"version": 2}', '{"version": 2, "began": 5, "findings": {"a": [1]}}'])
 def test_a_damaged_checkpoint_is_ignored(tmp_path, content):
     (tmp_path / "a").write_text(content)
     assert Checkpoint.load(tmp_path / "a", 9) == Checkpoint(tmp_path / "a", 9)

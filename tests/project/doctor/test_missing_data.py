@@ -1,7 +1,9 @@
 """Which queries of a project have no data, and what is suggested for them."""
 
 from sightline_datadog.query import canonical, parse_metric_query
-from sightline_project.doctor.missing_data import DataCheck, explain_tags, list_queries
+from sightline_project.doctor.missing_data import DataCheck
+from sightline_project.health.queries import explain_tags, list_queries
+from sightline_project.health.reader import Reader
 from tests.datadog.sync.builders import Api, alert, declared
 from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
 from tests.support.tables import table
@@ -42,7 +44,7 @@ def check(*documents, answers=None, period_s=3600):
         tags = {tag for name, own in SERIES if name == metric for tag in own}
         listed[TAGS.format(metric)] = {"data": {"attributes": {"tags": list(tags)}}}
     api = Api(listed | (answers or {}))
-    return list(DataCheck(api, NOW - period_s, NOW).run(documents, lambda _text: None)), api
+    return list(DataCheck(Reader(api, lambda: NOW), period_s).run(documents, lambda _text: None)), api
 
 
 @table(
@@ -103,10 +105,14 @@ def test_a_query_without_data_gets_the_nearest_name(query, verdict):
         "no tags to compare": (
             "avg:queue.depth{env:prd}",
             {TAGS.format("queue.depth"): 403},
-            "failed: lacks metrics_read",
+            "failed: the scope `metrics_read`",
         ),
-        "no names": ("avg:queue.dept{*}", {METRICS: 403}, "failed: lacks metrics_read"),
-        "a limit on names": ("sum:trace.a.query.hits{service:x}", {METRICS: 429}, "failed: the rate limit is reached"),
+        "no names": ("avg:queue.dept{*}", {METRICS: 403}, "failed: the scope `metrics_read`"),
+        "a limit on names": (
+            "sum:trace.a.query.hits{service:x}",
+            {METRICS: 429},
+            "failed: no names to compare it with",
+        ),
         "no queries": (
             "avg:a{*}",
             {QUERY: 403},
@@ -141,12 +147,12 @@ def test_a_rate_limit_keeps_the_results_and_says_what_is_left():
 def test_only_25_queries_are_explained():
     verdicts, api = check(board(*(f"avg:queue.depth{{host:h{number}}}" for number in range(26))))
     assert [bool(verdict.help) for verdict in verdicts] == [True] * 25 + [False]
-    assert len(api.log) == 2, "one batch, and one list of tags"
+    assert len(api.log) == 3, "one batch, and one list each of metrics and tags"
 
 
 def test_tags_are_listed_for_at_least_four_hours():
-    logs = [check(board("avg:queue.depth{env:prd}"), period_s=period_s)[1] for period_s in (3600, 86400)]
-    assert [api.queries[-1]["window[seconds]"] for api in logs] == ["14400", "86400"]
+    logs = [check(board("avg:queue.depth{env:prd}"), period_s=period_s)[1] for period_s in (3600, 80000)]
+    assert [api.queries[-1]["window[seconds]"] for api in logs] == ["14400", "80000"]
 
 
 @table(

@@ -6,9 +6,9 @@ import pytest
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.external_documents import ExternalDocument
-from sightline_project.doctor.handles import Directory
-from sightline_project.doctor.mutes import Groups
 from sightline_project.doctor.pages import PageCheck, list_alerts
+from sightline_project.health.handles import Directory
+from sightline_project.health.mutes import Groups
 from tests.datadog.sync.builders import WINDOW, Api, alert, by_hand, declared, moved, pushed
 from tests.project.doctor.builders import NOW, assert_verdicts, entries
 from tests.support.tables import table
@@ -128,7 +128,7 @@ MARK = "sightline:shop:monitor:a"
 
 
 def rule(*tags):
-    return {RULES: entries({"name": "Route", "filter": {"tags": tags}})}
+    return {RULES: entries({"name": "Route", "filter": {"tags": tags}, "recipients": ["slack-a"]})}
 
 
 @table(

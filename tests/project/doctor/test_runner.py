@@ -92,5 +92,5 @@ def test_an_slo_is_checked_for_a_forgotten_handle_late_data_and_outgoing_calls(s
     write("slos/billing.yaml", SLO.replace('    alerting: {notify: ["@ops"]}\n', ""))
     stub.answers["GET /api/v2/monitor/notification_rule"] = {"data": []}
     assert any("a page without a handle" in verdict.message for verdict in run())
-    assert ".rollup(sum, 60)" in str(stub.queries)
+    assert ".rollup(60)" in str(stub.queries)
     assert "by {span.kind}" in str(stub.queries)

@@ -50,12 +50,12 @@ def read_time_slice(body: Mapping[str, Any]) -> TimeSliceSli:
         texts = {query["name"]: str(query["query"]) for query in asked["queries"]}
         expression = inlined_formula(str(asked["formulas"][0]["formula"]), texts)
         comparator, threshold = condition["comparator"], float(condition["threshold"])
-    except (KeyError, IndexError, TypeError) as error:
+        slice_s = int(condition.get("query_interval_seconds") or DEFAULT_SLICE_S)
+    except (KeyError, IndexError, TypeError, ValueError) as error:
         raise NotEvaluatedError(f"missing or invalid field in `sli_specification.time_slice`: {error}") from None
-    if comparator not in {">", ">=", "<", "<="}:
+    if str(comparator) not in {">", ">=", "<", "<="}:
         raise NotEvaluatedError(f"unsupported comparator `{comparator}` for time slices")
     refuse_unknown(expression)
-    slice_s = int(condition.get("query_interval_seconds") or DEFAULT_SLICE_S)
     if slice_s not in SLICES_S:
         raise NotEvaluatedError(f"unsupported `query_interval_seconds` {slice_s}: must be 60 or 300")
     return TimeSliceSli(resolve_shifts(expression), comparator, threshold, slice_s)

@@ -14,11 +14,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.state_folders import create_state_folder
 from sightline_datadog.documents import Document
 from sightline_datadog.throttling import Usage
-from sightline_project.doctor.findings import Chart, Finding, Health
-from sightline_project.doctor.reader import DAY_S
-from sightline_project.doctor.replay import Agreement, Replay
+from sightline_project.health.findings import Cause, Chart, Finding, Health
+from sightline_project.health.reader import DAY_S
+from sightline_project.health.replay import Agreement, Replay
 
-VERSION = 1
+VERSION = 2
 MAX_AGE_S = DAY_S
 
 
@@ -75,7 +75,8 @@ def _list_fields(value: Any) -> dict[str, Any]:
 
 def _parse_finding(saved: dict[str, Any]) -> Finding:
     chart = saved["chart"] and Chart(**saved["chart"] | {"values": tuple(saved["chart"]["values"])})
-    return Finding(**saved | {"health": Health(saved["health"]), "chart": chart})
+    cause = saved["cause"] and Cause(*saved["cause"])
+    return Finding(**saved | {"health": Health(saved["health"]), "chart": chart, "cause": cause})
 
 
 def _parse_replay(saved: dict[str, Any]) -> Replay:

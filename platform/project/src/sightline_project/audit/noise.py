@@ -10,10 +10,10 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs.times import format_date, format_elapsed
 from sightline_core.quantities import join_names
 from sightline_datadog.monitor_groups import list_states
-from sightline_project.doctor.findings import Chart, Finding, Health, report_unread
-from sightline_project.doctor.inspection import read_time
-from sightline_project.doctor.reader import DAY_S, HOUR_S
-from sightline_project.doctor.triggers import WEEK_S, Triggers, list_last_triggers
+from sightline_project.health.findings import Chart, Finding, Health, report_unread
+from sightline_project.health.reader import DAY_S, HOUR_S
+from sightline_project.health.record import list_last_triggers, read_time
+from sightline_project.health.triggers import WEEK_S, Triggers
 
 MIN_FLAPS = 10
 STUCK_S = 14 * DAY_S

@@ -1,4 +1,4 @@
-"""The monitors and SLOs of an organisation, as the documents that the checks of `doctor` take."""
+"""The monitors and SLOs of an organisation, as the documents that the checks take."""
 
 from __future__ import annotations
 
@@ -8,13 +8,15 @@ from itertools import count
 from typing import Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick_list
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.references import Address
-from sightline_datadog.sync.listing import WITH_STATES, list_entries, read_monitor
+from sightline_datadog.sync.listing import list_entries, list_monitors_with_states, read_monitor
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_datadog.transport_protocol import Transport
-from sightline_project.doctor.reader import UnreadError, parse_answer
+from sightline_project.health.errors import UnreadError, parse_answer
+from sightline_project.health.malformed import find_malformed
 
 QUALITY = "quality"
 
@@ -28,12 +30,14 @@ class Organisation:
         rules: the notification rules.
         quality: the issues that Datadog's Monitor Quality names, by the monitor's ID.
         unread: why a kind, or `QUALITY`, is incomplete.
+        malformed: the field that has an unexpected form, for the documents of which only the name and tags are kept.
     """
 
     documents: Mapping[Address, Document]
     rules: Sequence[Mapping[str, Any]]
     quality: Mapping[str, Sequence[str]]
     unread: Mapping[str, str]
+    malformed: Mapping[Address, str]
 
     def add_parts(self, documents: Iterable[Document]) -> list[Document]:
         """Return the documents with all that they are built from."""
@@ -45,11 +49,6 @@ class Organisation:
                 found[document.address] = document
                 pending += filter(None, map(self.documents.get, list_parts(document)))
         return list(found.values())
-
-
-def to_document(kind: Kind, body: Mapping[str, Any]) -> Document:
-    """Return an object of the API as a document."""
-    return Document(kind, f"#{body['id']}", body, id=str(body["id"]))
 
 
 def list_parts(document: Document) -> list[Address]:
@@ -69,8 +68,18 @@ def read_organisation(transport: Transport) -> Organisation:
     Raises:
         SightlineError: the monitors cannot be listed.
     """
+    malformed: dict[Address, str] = {}
+
+    def to_document(kind: Kind, body: Mapping[str, Any]) -> Document:
+        key = f"#{body['id']}"
+        if field := find_malformed(kind, body):
+            malformed[kind, key] = field
+            tags = [tag for tag in pick_list(body, "tags") if isinstance(tag, str)]
+            body = {"id": body["id"], "name": body.get("name"), "tags": tags, "query": ""}
+        return Document(kind, key, body, id=key[1:])
+
     try:
-        documents = [to_document(Kind.MONITOR, body) for body in list_entries(transport, Kind.MONITOR, WITH_STATES)]
+        documents = [to_document(Kind.MONITOR, body) for body in list_monitors_with_states(transport)]
     except SightlineError as error:
         fix = "try again later" if "push" in error.help else error.help
         if isinstance(error, RefusedKeysError):
@@ -92,12 +101,15 @@ def read_organisation(transport: Transport) -> Organisation:
     unlisted = read(Kind.MONITOR, "monitors_read", _read_unlisted(transport, documents))
     documents += [to_document(Kind.MONITOR, body) for body in unlisted]
     rules = read(Kind.NOTIFICATION_RULE, "monitors_read", list_entries(transport, Kind.NOTIFICATION_RULE))
+    if field := next(filter(None, (find_malformed(Kind.NOTIFICATION_RULE, rule) for rule in rules)), ""):
+        rules = []
+        unread[Kind.NOTIFICATION_RULE] = f"cannot read a notification rule: its `{field}` has an unexpected form"
     quality: dict[str, list[str]] = {}
     try:
         quality.update(_read_quality(transport))
     except UnreadError as error:
         unread[QUALITY] = str(error)
-    return Organisation({document.address: document for document in documents}, rules, quality, unread)
+    return Organisation({document.address: document for document in documents}, rules, quality, unread, malformed)
 
 
 def _read_unlisted(transport: Transport, documents: Sequence[Document]) -> Iterator[dict[str, Any]]:

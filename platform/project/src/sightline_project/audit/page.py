@@ -7,19 +7,23 @@ from collections.abc import Iterable, Sequence
 from html import escape
 from itertools import groupby
 
+from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.times import format_time
 from sightline_project.audit import text
+from sightline_project.audit.causes import CauseGroup
 from sightline_project.audit.model import Entry, Report
-from sightline_project.doctor.findings import Chart, Health
+from sightline_project.health.findings import Chart, Health
 from sightline_slo.report.page import STYLE
-from sightline_slo.report.text import NO_TEAM
 from sightline_slo.status.model import State
 from sightline_slo.status.page import format_document, format_state
 
 _STATES = {Health.NOISY: State.WARNING, Health.NOT_CHECKED: State.NO_DATA, Health.NO_FAULT: State.OK}
 _STYLE = """
-.cards,details{margin-top:1rem}summary{cursor:pointer}details li{margin:.5rem 0}code{font-size:.8125rem}
+summary{cursor:pointer}details{margin-top:.5rem}details li{margin:.5rem 0}code{font-size:.875em}
+main>h2{margin-top:1.5rem}main>h3{margin-top:1.25rem}
+.cause{border:1px solid var(--line);border-radius:.5rem;padding:.5rem .75rem}.cause>summary .soft{display:block}
+.cause>details,.cause>p,.cause>summary .soft{margin-left:1.1rem}details section{margin:.5rem 0}
 figure{margin:.75rem 0}figure svg{display:block;width:100%;height:4rem;border-bottom:1px solid var(--soft)}
 .bars{fill:var(--ink)}figure .gap{opacity:.2}.axis{display:flex;justify-content:space-between;gap:1rem}
 """
@@ -29,33 +33,38 @@ _MIN_BAR = 3  # so that a zero differs from a gap
 
 def format_page(report: Report) -> str:
     """Return the document."""
-    teams = {_text(f"Team {team}" if team else NO_TEAM): entries for team, entries in report.by_team().items()}
-    rows = [
-        [f'<a href="#team-{number}">{team}</a>', *text.list_counts(entries)]
-        for number, (team, entries) in enumerate(teams.items())
-    ]
+    *headline, verdicts = text.list_summary(report)
     parts = [
-        f"<h1>{text.TITLE}</h1><p>{text.count_verdicts(report.entries)}</p>",
-        f'<p class="soft">{_text(report.source)}, {format_time(report.at)}</p>',
-        _format_table("Verdicts by team", text.TEAM_HEAD, rows),
-        f"<h2>{text.LEGEND_TITLE}</h2>",
-        _format_list(f"<b>{term}:</b> {meaning}" for term, meaning in text.LEGEND.items()),
-        f'<p class="soft">{text.describe_replays(report)}</p>',
+        f"<h1>{text.TITLE}</h1>",
+        *(f"<p><b>{line}</b></p>" for line in headline),
+        f'<p>{verdicts}</p><p class="soft">{_text(report.source)}, {format_time(report.at)}</p>',
     ]
-    if report.left_out:
-        parts.append(f"<h2>{text.LEFT_OUT}</h2>{_format_list(map(_text, report.left_out))}")
-    for number, (team, entries) in enumerate(teams.items()):
-        cards = "".join(_format_card(entry) for entry in entries if entry.health.is_fault)
-        parts.append(f'<h2 id="team-{number}">{team}</h2><div class="cards">{cards}</div>')
-        for health in (Health.NOT_CHECKED, Health.NO_FAULT):
-            if others := _select(entries, health):
-                summary = format_state(_STATES[health], f"{len(others)} {health}")
-                has_doubtful_page = health is Health.NOT_CHECKED and any(entry.pages for entry in others)
-                tag = "<details open>" if has_doubtful_page else "<details>"
-                parts.append(f"{tag}<summary>{summary}</summary>{_format_list(map(_format_item, others))}</details>")
+    if not report.is_complete:
+        warning = format_state(State.WARNING, "This audit is incomplete.")
+        parts.append(f'<p>{warning} See <a href="#left-out">what was left out</a>.</p>')
+    for title, groups in text.list_causes(report).items():
+        parts += [f"<h2>{title}</h2>", *map(_format_cause, groups)]
+    for title, names in text.list_changes(report).items():
+        listed = _format_list(map(_text, names))
+        parts.append(f"<h2>{title}</h2><details><summary>{len(names)} of the baseline</summary>{listed}</details>")
+    owners = {_text(text.name_owner(owner)): entries for owner, entries in report.by_owner().items()}
+    rows = [
+        [f'<a href="#owner-{number}">{owner}</a>', *text.list_counts(entries)]
+        for number, (owner, entries) in enumerate(owners.items())
+    ]
+    parts += ["<h2>Owners</h2>", _format_table("Verdicts by owner", text.TEAM_HEAD, rows)]
+    for number, (owner, entries) in enumerate(owners.items()):
+        parts.append(f'<h3 id="owner-{number}">{owner}</h3>')
+        for health, alike in group_by(entries, lambda entry: entry.health).items():
+            summary = _format_verdict(health, f"{len(alike)} {health}")
+            parts.append(f"<details><summary>{summary}</summary>{_format_list(map(_format_item, alike))}</details>")
     if report.unwatched:
         services = [list(map(_text, row)) for row in text.list_services(report)]
         parts.append(f"<h2>{text.UNWATCHED}</h2>{_format_table(text.UNWATCHED, text.SERVICE_HEAD, services)}")
+    if report.left_out:
+        parts.append(f'<h2 id="left-out">{text.LEFT_OUT}</h2>{_format_list(map(_format_sentence, report.left_out))}')
+    legend = _format_list(f"<b>{term}:</b> {meaning}" for term, meaning in text.LEGEND.items())
+    parts.append(f'<h2>{text.LEGEND_TITLE}</h2>{legend}<p class="soft">{text.describe_replays(report)}</p>')
     return format_document(text.TITLE, "".join(parts), STYLE + _STYLE)
 
 
@@ -67,8 +76,8 @@ def _format_sentence(value: str) -> str:
     return re.sub(r"`([^`]+)`", r"<code>\1</code>", _text(value))
 
 
-def _select(entries: Sequence[Entry], health: Health) -> list[Entry]:
-    return [entry for entry in entries if entry.health is health]
+def _format_verdict(health: Health, words: str) -> str:
+    return format_state(_STATES.get(health, State.BREACHED), words)
 
 
 def _format_list(items: Iterable[str]) -> str:
@@ -95,12 +104,26 @@ def _format_item(entry: Entry) -> str:
     return f"{_text(entry.name)} ({_format_link(entry)}){details}"
 
 
+def _format_cause(group: CauseGroup) -> str:
+    reach = f"{_format_verdict(group.health, group.health)} · {_text(text.describe_reach(group))}"
+    summary = f'<b>{_format_sentence(group.describe())}</b><span class="soft">{reach}</span>'
+    fix = f"<p><b>Fix:</b> {_format_sentence(group.fix)}</p>" if group.fix and len(group.entries) > 1 else ""
+    opening = "<details open>" if len(group.entries) == 1 else "<details>"
+    cards = "".join(
+        f"{opening}<summary>{_text(entry.name or entry.id)}</summary>{_format_card(entry)}</details>"
+        for entry in group.entries
+    )
+    return f'<details class="cause"><summary>{summary}</summary>{fix}{cards}</details>'
+
+
 def _format_card(entry: Entry) -> str:
-    verdict = format_state(_STATES.get(entry.health, State.BREACHED), entry.health)
-    parts = [f"<h3>{_text(entry.name or entry.id)}</h3><p>{verdict} · {_format_link(entry)}</p>"]
+    owner = _text(text.name_owner(entry.owner))
+    parts = [f"<p>{_format_verdict(entry.health, entry.health)} · {_format_link(entry)} · {owner}</p>"]
     parts.append(f'<p class="soft"><code>{_text(entry.query)}</code></p>')
     for finding in text.list_shown(entry):
-        label = "Evidence" if finding.health.is_fault else "Note"
+        label = "Note"
+        if finding.health.is_fault:
+            label = "Accepted" if finding.is_accepted else "Evidence"
         parts.append(f"<p><b>{label}:</b> {_format_sentence(finding.evidence)}</p>")
         if finding.fix:
             parts.append(f"<p><b>Fix:</b> {_format_sentence(finding.fix)}</p>")

@@ -10,19 +10,30 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.metric_slo import read_targets
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.references import Address
-from sightline_project.audit.firing import weigh_alerting
 from sightline_project.audit.organisation import Organisation, list_parts
-from sightline_project.doctor.findings import FAILED_REQUEST, Finding, Health, report_unread
-from sightline_project.doctor.ranges import Range, check_threshold
+from sightline_project.health.findings import FAILED_REQUEST, Cause, Finding, Health, accept, find_cause, report_unread
+from sightline_project.health.inspection import collect
+from sightline_project.health.ranges import Range, check_threshold
+from sightline_project.health.record import Record, refute
 
 Findings = Mapping[Address, Sequence[Finding]]
 _MAX_DEPTH = 3  # a composite, an SLO alert, its SLO, and that SLO's monitors
 
 
-def check_parts(
+def add_inherited(
     document: Document, organisation: Organisation, own: Findings, now: int, depth: int = 0
+) -> list[Finding]:
+    """Return what follows from a document's parts and from its queries; `own` has the latter for each document."""
+    inherited = collect(_check_parts(document, organisation, own, now, depth))
+    if inherited and document.kind is Kind.MONITOR:
+        record = Record.of(document, now)
+        inherited = [refute(finding, record) for finding in inherited]
+    return accept([*inherited, *own[document.address]], document.body.get("tags") or ())
+
+
+def _check_parts(
+    document: Document, organisation: Organisation, own: Findings, now: int, depth: int
 ) -> Iterator[Finding]:
-    """Yield what follows from the parts; `own` has the findings on the queries of each document."""
     inherited: dict[str, Finding] = {}
     addresses = list_parts(document) if depth < _MAX_DEPTH else []
     for kind, key in addresses:
@@ -32,12 +43,12 @@ def check_parts(
             yield report_unread(organisation.unread[kind])
         elif part is None:
             fix = f"in {_name_kind(document.kind)} {document.id}: replace {key[1:]} with one that exists"
-            yield Finding(Health.CANNOT_FIRE, "part", f"{label} does not exist", fix)
+            cause = Cause(f"need {_name_kind(kind)} {key[1:]}, which does not exist")
+            yield Finding(Health.CANNOT_FIRE, "part", f"{label} does not exist", fix, began=now, cause=cause)
         else:
             yield from _check_burn_rate(document, part)
-            findings = [*own[part.address], *check_parts(part, organisation, own, now, depth + 1)]
-            findings = [weigh_alerting(finding, part, now) for finding in findings]
-            worst = min(findings, key=lambda finding: finding.health.rank, default=None)
+            findings = add_inherited(part, organisation, own, now, depth + 1)
+            worst = min(findings, key=lambda finding: (finding.health.rank, finding.is_accepted), default=None)
             if worst and worst.check == FAILED_REQUEST:
                 inherited[part.id] = worst
             elif worst and worst.health is not Health.NO_FAULT:
@@ -57,7 +68,8 @@ def _inherit(finding: Finding, label: str, part: Document) -> Finding:
     # A part of a part has already said where the fix belongs.
     if fix and finding.check != "part":
         fix = f"in {_name_kind(part.kind)} {part.id}: {fix}"
-    return replace(finding, check="part", evidence=f'{label}, "{part.body.get("name")}": {finding.evidence}', fix=fix)
+    evidence = f'{label}, "{part.body.get("name")}": {finding.evidence}'
+    return replace(finding, check="part", evidence=evidence, fix=fix, cause=find_cause(finding))
 
 
 def _name_kind(kind: Kind) -> str:

@@ -10,13 +10,23 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.downtimes import Downtime, read_mutes
 from sightline_datadog.evaluate.message_handles import Handle
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
+from sightline_datadog.evaluate.scopes import read_rule_scope
 from sightline_datadog.monitor_groups import list_states
 from sightline_project.audit.organisation import QUALITY, Organisation
-from sightline_project.doctor.findings import Finding, Health, report_unread
-from sightline_project.doctor.handles import Directory, list_handles
-from sightline_project.doctor.mutes import Groups
-from sightline_project.doctor.pages import describe_stop, find_rules, list_recipients
-from sightline_project.doctor.reader import DAY_S
+from sightline_project.health.findings import Cause, Finding, Health, report_unread
+from sightline_project.health.handles import Directory
+from sightline_project.health.mutes import Groups
+from sightline_project.health.reader import DAY_S
+from sightline_project.health.recipients import (
+    UNREACHABLE,
+    UNREACHABLE_FIX,
+    describe_stop,
+    find_rules,
+    list_handles,
+    list_recipients,
+    list_routed,
+    list_unreachable,
+)
 
 UNCONFIRMED = "unconfirmed handle"
 _ENDLESS_S = 365 * DAY_S
@@ -43,7 +53,8 @@ def check_mutes(monitor: Document, now: int) -> Iterator[Finding]:
         covered = groups.match(mute.scope)
         if mute in endless and (covered or mutes_known):
             fix = "cancel the downtime or give it an end"
-            yield Finding(Health.REACHES_NOBODY, "mute", _describe_mute(mute), fix)
+            cause = Cause(f"are muted by the downtime {mute.id}" if mute.id else "are muted for a year or more")
+            yield Finding(Health.REACHES_NOBODY, "mute", _describe_mute(mute), fix, cause=cause)
         elif mute in endless and not known and (covered is None or not groups.possible):
             yield Finding(Health.NOT_CHECKED, "mute", f"{_describe_mute(mute)}, which may be all of its alerts")
         elif covered is not False:
@@ -57,21 +68,15 @@ def _describe_mute(mute: Downtime) -> str:
     return f"it is muted {until}{scope}{downtime}"
 
 
-def list_routed(monitor: Document, organisation: Organisation) -> list[Handle]:
-    """Return the handles that notification rules may add to a monitor's alerts."""
-    rules = find_rules(organisation.rules, Groups.of(monitor, {}), monitor.body) if organisation.rules else []
-    names: list[str] = []
-    for rule in rules:
-        conditional = rule.get("conditional_recipients") or {}
-        for source in (rule, *(conditional.get("conditions") or ())):
-            names += source.get("recipients") or ()
-        names += conditional.get("fallback_recipients") or ()
-    return list_handles(" ".join(f"@{name.lstrip('@')}" for name in names))
+def list_reached(monitor: Document, organisation: Organisation) -> list[Handle]:
+    """Return the handles that a monitor's alerts may notify, by its message or by notification rules."""
+    routed = list_routed(organisation.rules, Groups.of(monitor, {}), monitor.body) if organisation.rules else []
+    return list(dict.fromkeys([*list_recipients(monitor.body), *routed]))
 
 
 def check_handles(monitor: Document, organisation: Organisation, directory: Directory) -> Iterator[Finding]:
     """Yield a fault if no handle of the state Alert exists, and remarks on single handles otherwise."""
-    handles = list(dict.fromkeys([*list_recipients(monitor.body), *list_routed(monitor, organisation)]))
+    handles = list_reached(monitor, organisation)
     verdicts = {handle: directory.look_up(handle) for handle in handles}
     wrong = {handle: verdict for handle, verdict in verdicts.items() if verdict.state == "failed"}
     has_none = len(wrong) == len(handles)
@@ -79,11 +84,12 @@ def check_handles(monitor: Document, organisation: Organisation, directory: Dire
         yield report_unread(organisation.unread[Kind.NOTIFICATION_RULE])
         return
     if not handles:
-        yield _explain_absence(monitor)
+        yield _explain_absence(monitor, organisation)
     for handle, verdict in verdicts.items():
         if verdict.state in {"failed", "warning"}:
             health = Health.REACHES_NOBODY if has_none else Health.NO_FAULT
-            yield Finding(health, "handle", f"{handle.text}: {verdict.message}", verdict.help)
+            cause = Cause(f"notify `{handle.text}`, which reaches nobody")
+            yield Finding(health, "handle", f"{handle.text}: {verdict.message}", verdict.help, cause=cause)
     if not has_none and not any(verdict.state == "ok" for verdict in verdicts.values()):
         yield _explain_doubt(monitor, [handle for handle in handles if handle not in wrong], organisation, directory)
 
@@ -93,15 +99,28 @@ def _is_mere_mention(handle: Handle) -> bool:
     return handle.text in {"@here", "@channel"} or (handle.kind == "person" and "." in handle.text)
 
 
-def _explain_absence(monitor: Document) -> Finding:
-    message = str(monitor.body.get("message") or "")
+def _explain_absence(monitor: Document, organisation: Organisation) -> Finding:
+    body = monitor.body
+    if unreachable := list_unreachable(body):
+        evidence = f"its message has {', '.join(dict.fromkeys(handle.text for handle in unreachable))} {UNREACHABLE}"
+        cause = Cause("have handles only under a condition that never holds")
+        return Finding(Health.REACHES_NOBODY, "handle", evidence, UNREACHABLE_FIX, cause=cause)
+    message = str(body.get("message") or "")
     fix = "add a handle for the state Alert, or a notification rule"
     names = ", ".join(dict.fromkeys(handle.text for handle in list_handles(message)))
-    if not names:
-        return Finding(Health.REACHES_NOBODY, "handle", "it has no handle, and no notification rule matches it", fix)
-    if notifies_no_data(options(monitor)) and "is_no_data" in message:
+    alerts = Groups.of(monitor, {})
+    reports_no_data = (names and "is_no_data" in message) or find_rules(organisation.rules, alerts, body, "is_no_data")
+    if reports_no_data and notifies_no_data(options(monitor)):
         return Finding(Health.NOT_CHECKED, "handle", "it notifies of missing data only, which may be intended", fix)
-    return Finding(Health.REACHES_NOBODY, "handle", f"its message has {names} only for other states than Alert", fix)
+    evidence = "it has no handle, and no notification rule matches it"
+    tags = body.get("tags") or ()
+    if names:
+        evidence = f"its message has {names} only for other states than Alert"
+    elif rule := next((rule for rule in organisation.rules if alerts.match(read_rule_scope(rule), tags)), None):
+        evidence = (
+            f"it has no handle, and no condition of the notification rule `{rule.get('name')}` holds for an alert"
+        )
+    return Finding(Health.REACHES_NOBODY, "handle", evidence, fix)
 
 
 def _explain_doubt(
@@ -112,7 +131,8 @@ def _explain_doubt(
         written = list_handles(f"{monitor.body.get('message')} {options(monitor).get('escalation_message')}")
         is_only = len(written) == 1 and written == handles and Kind.NOTIFICATION_RULE not in organisation.unread
         evidence = f"Datadog's Monitor Quality reports a broken handle, and an alert only has {names}"
-        return Finding(Health.REACHES_NOBODY if is_only else Health.NOT_CHECKED, "handle", evidence, "correct it")
+        health = Health.REACHES_NOBODY if is_only else Health.NOT_CHECKED
+        return Finding(health, "handle", evidence, "correct it", cause=Cause(f"notify `{names}`, which is broken"))
     for handle in filter(directory.has_failed, handles):
         verdict = directory.look_up(handle)
         return report_unread(f"cannot look up the handles of {handle.kind}: {verdict.help or verdict.message}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from urllib.parse import quote
 
@@ -12,6 +13,7 @@ from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.progress import Progress
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import KnownNames, suggestion
+from sightline_core.typed_values import pick_text
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitor_groups import has_tags, is_paging
@@ -19,21 +21,39 @@ from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.references import Address
 from sightline_datadog.transport_protocol import Transport
+from sightline_project.audit.baseline import Baseline
 from sightline_project.audit.checkpoint import Checkpoint, fingerprint
-from sightline_project.audit.firing import LATE_OR_STOPPED, FiringCheck, list_metric_queries, weigh, weigh_alerting
-from sightline_project.audit.model import Entry, Report, Service
+from sightline_project.audit.model import EarlierEntry, Entry, Report, Service
 from sightline_project.audit.noise import check_noise
 from sightline_project.audit.organisation import list_parts, read_organisation
-from sightline_project.audit.parts import check_parts
-from sightline_project.audit.reach import UNCONFIRMED, check_handles, check_mutes, list_routed
+from sightline_project.audit.parts import add_inherited
+from sightline_project.audit.reach import UNCONFIRMED, check_handles, check_mutes, list_reached
 from sightline_project.audit.services import find_unwatched, read_services
-from sightline_project.doctor.findings import FAILED_REQUEST, Chart, Finding, Health, find_worst, report_unread
-from sightline_project.doctor.handles import Directory
-from sightline_project.doctor.inspection import collect
-from sightline_project.doctor.pages import list_recipients
-from sightline_project.doctor.reader import BATCH_SIZE, DAY_S, MAX_LOOKUPS, Reader, UnreadError
-from sightline_project.doctor.replay import Agreement, Replay, replay
-from sightline_project.doctor.triggers import WEEK_S, list_last_triggers, read_triggers
+from sightline_project.health.errors import RefusedError, UnreadError
+from sightline_project.health.findings import (
+    ACCEPT_TAG,
+    ACCEPTABLE,
+    FAILED_REQUEST,
+    UNREAD,
+    Chart,
+    Finding,
+    Health,
+    accept,
+    find_worst,
+    list_accepted,
+    report_unread,
+)
+from sightline_project.health.firing import FiringCheck
+from sightline_project.health.handles import Directory
+from sightline_project.health.inspection import collect
+from sightline_project.health.late_data import LATE_OR_STOPPED
+from sightline_project.health.queries import list_metric_queries
+from sightline_project.health.reader import BATCH_SIZE, DAY, DAY_S, MAX_LOOKUPS, Reader
+from sightline_project.health.recipients import list_recipients
+from sightline_project.health.record import list_last_triggers
+from sightline_project.health.replay import Agreement, Replay, replay
+from sightline_project.health.silence import to_probe
+from sightline_project.health.triggers import WEEK_S, read_triggers
 
 REPLAY_BATCH_DAYS = 10
 SECOND_READING_S = 70
@@ -49,6 +69,7 @@ class Request:
     tags: Sequence[str] = ()
     max_replays: int = 0
     replay_s: int = DAY_S
+    baseline: Baseline | None = None
 
 
 class Audit:
@@ -72,7 +93,7 @@ class Audit:
         self._reader = Reader(transport, clock)
         tell("listing monitors, SLOs and alert events")
         self._organisation = read_organisation(transport)
-        self._check = FiringCheck(self._reader, self._organisation)
+        self._check = FiringCheck(self._reader, dict(self._organisation.documents))
         self._triggers = read_triggers(self._reader)
         documents = self._organisation.documents.values()
         self._selected = [document for document in documents if has_tags(document.body.get("tags") or (), request.tags)]
@@ -96,10 +117,7 @@ class Audit:
         if self._checkpoint.findings:
             began = format_time(self._checkpoint.began)
             self._left_out.append(f"data that the unfinished audit of {began} had read was not read again")
-        known = {tag for document in self._organisation.documents.values() for tag in document.body.get("tags") or ()}
-        for tag in self._request.tags:
-            if not has_tags(known, [tag]):
-                self._left_out.append(f"nothing has the tag {tag}; {suggestion(tag, KnownNames(known), 'check it')}")
+        self._left_out += self._check_tags()
         try:
             self._check_notifications()
             self._check_queries()
@@ -129,6 +147,8 @@ class Audit:
 
     def _check_notification(self, document: Document, directory: Directory) -> Iterator[Finding]:
         is_used = document.address in self._parts
+        if document.address in self._organisation.malformed:
+            return
         if document.kind is Kind.SLO:
             if not is_used:
                 yield Finding(Health.NO_FAULT, "alert", "no monitor alerts on this SLO")
@@ -148,7 +168,10 @@ class Audit:
     def _check_queries(self) -> None:
         pending = []
         for document in self._organisation.add_parts(self._selected):
-            if fingerprint(document) in self._checkpoint.findings:
+            if field := self._organisation.malformed.get(document.address):
+                reason = f"its field `{field}` has an unexpected form"
+                self._firing[document.address] = [Finding(Health.NOT_CHECKED, "form", reason)]
+            elif fingerprint(document) in self._checkpoint.findings:
                 self._firing[document.address] = self._checkpoint.findings[fingerprint(document)]
             else:
                 pending.append(document)
@@ -167,18 +190,22 @@ class Audit:
         self._read_data([self._organisation.documents[address] for address in doubtful])
 
     def _read_data(self, documents: Sequence[Document]) -> None:
-        def inspect(document: Document) -> list[Finding]:
-            findings = self._check.run(document)
-            if find_worst([*findings, *self._notifying.get(document.address, ())]).is_fault:
-                self._charts[document.address] = self._check.draw(document)
-            return self._add_charts(document, findings)
-
         for batch in self._in_batches("reading data", documents, BATCH_SIZE):
-            for document, findings in zip(batch, self._reader.run(inspect, batch), strict=True):
-                self._firing[document.address] = findings
-                if not _has(findings, FAILED_REQUEST) and not _has(findings, LATE_OR_STOPPED):
+            self._firing |= self._check.run(batch, self._draw)
+            for document in batch:
+                findings = self._firing[document.address]
+                if not any(finding.check in {FAILED_REQUEST, LATE_OR_STOPPED, UNREAD} for finding in findings):
                     self._checkpoint.findings[fingerprint(document)] = findings
             self._checkpoint.save()
+
+    def _draw(self, document: Document, findings: list[Finding]) -> list[Finding]:
+        """Give the faults without a chart the last day of the first metric query, if that has data."""
+        if find_worst([*findings, *self._notifying.get(document.address, ())]).is_fault:
+            with suppress(UnreadError):
+                for query in list_metric_queries(self._organisation.add_parts([document]))[:1]:
+                    history = self._reader.read(to_probe(query), DAY)
+                    self._charts[document.address] = history.draw(DAY_S) if history.points else None
+        return self._add_charts(document, findings)
 
     def _add_charts(self, document: Document, findings: Sequence[Finding]) -> list[Finding]:
         chart = self._charts.get(document.address)
@@ -207,7 +234,7 @@ class Audit:
             document
             for document in self._organisation.documents.values()
             if (document.kind is Kind.SLO or self._pages(document))
-            and verdicts.get(document.address) not in {Health.CANNOT_FIRE, Health.REACHES_NOBODY}
+            and not verdicts.get(document.address, Health.NOT_CHECKED).is_dead
         ]
         # The queries of the parts say more exactly what is watched than the tags of the whole.
         parts = [part for part in self._organisation.add_parts(watchers) if not list_parts(part)]
@@ -219,7 +246,9 @@ class Audit:
             document
             for document in self._selected
             if isinstance(monitor_query(document), tree.MetricAlert)
-            and not any(finding.check in {"data", FAILED_REQUEST} for finding in self._firing[document.address])
+            and not any(
+                finding.check in {"data", "query", FAILED_REQUEST} for finding in self._firing[document.address]
+            )
         ]
         monitors.sort(key=lambda monitor: (not self._pages(monitor), -max(list_last_triggers(monitor.body), default=0)))
         length_s = self._request.replay_s
@@ -229,6 +258,8 @@ class Audit:
             key = f"{fingerprint(monitor)} {length_s}"
             try:
                 saved[key] = saved.get(key) or replay(self._reader, monitor.body, self._triggers, length_s)
+            except RefusedError as error:
+                return Replay(Agreement.NOT_REPLAYED, str(error))
             except UnreadError as error:
                 self._failures.append(f"some monitors were not replayed: {error}")
                 return Replay(Agreement.NOT_REPLAYED, str(error))
@@ -244,22 +275,22 @@ class Audit:
     def _pages(self, document: Document) -> bool:
         if document.kind is Kind.SLO or ParsedMonitor(document.body).is_part:
             return False
-        handles = [*list_recipients(document.body), *list_routed(document, self._organisation)]
+        handles = list_reached(document, self._organisation)
         if not handles and document.address in self._parts:
             return False
         return is_paging({**document.body, "message": " ".join(handle.text for handle in handles)})
 
     def _list_findings(self, document: Document) -> list[Finding]:
-        now = self._reader.now
-        firing = collect(self._firing[document.address], check_parts(document, self._organisation, self._firing, now))
-        weighed = [weigh(weigh_alerting(finding, document, now), document, now) for finding in firing]
-        findings = self._add_charts(document, collect(weighed, self._notifying[document.address]))
+        firing = add_inherited(document, self._organisation, self._firing, self._reader.now)
+        notifying = accept(self._notifying[document.address], document.body.get("tags") or ())
+        findings = self._add_charts(document, collect(firing, notifying))
         return sorted(findings, key=lambda finding: finding.health.rank)
 
     def _build_entry(self, document: Document) -> Entry:
         body = document.body
         is_slo = document.kind is Kind.SLO
         queries = dict.fromkeys(map(canonical, list_metric_queries([document]))) if is_slo else [str(body.get("query"))]
+        baseline = self._request.baseline
         path = "slo?slo_id=" if is_slo else "monitors/"
         return Entry(
             kind=str(document.kind),
@@ -271,7 +302,26 @@ class Audit:
             pages=self._pages(document),
             findings=tuple(self._list_findings(document)),
             replay=self._replays.get(document.address),
+            creator=next(filter(None, (pick_text(body, "creator", key) for key in ("name", "handle", "email"))), ""),
+            known=baseline.list_known(str(document.kind), document.id) if baseline else frozenset(),
         )
+
+    def _is_deleted(self, earlier: EarlierEntry) -> bool | None:
+        kind = Kind.SLO if earlier.kind == Kind.SLO else Kind.MONITOR
+        if (kind, f"#{earlier.id}") in self._organisation.documents:
+            return False
+        return None if kind in self._organisation.unread else True
+
+    def _check_tags(self) -> Iterator[str]:
+        """Yield the tags of the request that nothing has, and those of monitors that accept nothing."""
+        known = {tag for document in self._organisation.documents.values() for tag in document.body.get("tags") or ()}
+        for tag in self._request.tags:
+            if not has_tags(known, [tag]):
+                yield f"nothing has the tag {tag}; {suggestion(tag, KnownNames(known), 'check it')}"
+        accepted = list_accepted(tag for document in self._selected for tag in document.body.get("tags") or ())
+        for kind in sorted(set(accepted).difference(ACCEPTABLE)):
+            fix = suggestion(kind, ACCEPTABLE, f"the kinds are {', '.join(ACCEPTABLE)}")
+            yield f"the tag {ACCEPT_TAG}:{kind} accepts nothing; {fix}"
 
     def _build_report(self) -> Report:
         entries = list(map(self._build_entry, self._selected))
@@ -287,8 +337,15 @@ class Audit:
             left_out.append(f"the API cannot confirm that the handles of {monitors} exist; a test notification can")
         if 0 < (covered_s := self._triggers.until - self._triggers.since) < WEEK_S:
             left_out.append(f"there are too many alert events, so flapping was counted for {format_elapsed(covered_s)}")
+        if unread := sum(_has(entry.findings, UNREAD) for entry in entries):
+            left_out.append(f"the aggregations of logs did not suffice for {count_of(unread, 'monitor')}")
         left_out += self._left_out
-        return Report(self._request.source, self._reader.now, entries, self._unwatched, left_out, not failures)
+        source = self._request.source
+        baseline = self._request.baseline
+        if baseline and baseline.source != source:
+            left_out.append(f"the baseline is of {baseline.source}, so the faults of anything else count as new")
+        changes = baseline.compare(entries, self._is_deleted) if baseline else None
+        return Report(source, self._reader.now, entries, self._unwatched, left_out, not failures, changes)
 
 
 def _is_silent_by_design(monitor: ParsedMonitor) -> bool:

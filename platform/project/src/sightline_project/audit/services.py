@@ -11,9 +11,9 @@ from sightline_datadog.evaluate.tag_filters import matches
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_datadog.query.filters import split_filter
-from sightline_project.audit.firing import list_metric_queries
 from sightline_project.audit.model import Service
-from sightline_project.doctor.reader import DAY_S, HOUR_S, Reader
+from sightline_project.health.queries import list_metric_queries
+from sightline_project.health.reader import DAY_S, HOUR_S, Reader
 from sightline_slo.suggestions.known_names import AMBIGUOUS, is_inner, rank_operation
 
 _KEYS = ("service", "env")

@@ -3,7 +3,8 @@
 Needs only DD_SITE, DD_API_KEY and DD_APP_KEY; without them, it reads the local backend. Nothing is written to Datadog,
 and at most a third of each rate limit is used. After an interruption, the same command goes on.
 
-Exit code 1 if there is a fault, 2 if a request failed, and 3 if nothing could be checked.
+Exit code 1 for a fault that no tag accepts and no baseline has, 2 if a request failed, and 3 if nothing could be
+checked.
 """
 
 from __future__ import annotations
@@ -42,6 +43,11 @@ _FORMATS = {".html": "html", ".json": "json", ".md": "markdown", ".txt": "text"}
     multiple=True,
     help="Also write the report to this .html, .md, .json or .txt file. Can be repeated.",
 )
+@click.option(
+    "--baseline",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="An earlier JSON report. Only faults that it does not have fail the run.",
+)
 @click.option("--format", "form", type=click.Choice(sorted(_FORMATS.values())), help="What to print. Default: text.")
 @click.option("--json", "as_json", is_flag=True, help="Same as --format json.")
 @click.option("--all", "show_all", is_flag=True, help="List every monitor and SLO in the terminal, not only faults.")
@@ -61,18 +67,21 @@ def command(
     replay_days: int,
     no_replay: bool,
     restart: bool,
+    baseline: Path | None = None,
 ) -> int:
     """Audit the organisation, and print the report."""
     from sightline_datadog import settings
     from sightline_datadog.sites import find_app
     from sightline_datadog.sync.cache import find_cache_file
     from sightline_datadog.throttling import ThrottledTransport
+    from sightline_project.audit.baseline import read_baseline
     from sightline_project.audit.checkpoint import Checkpoint
     from sightline_project.audit.runner import Audit, Request
-    from sightline_project.doctor.reader import DAY_S
+    from sightline_project.health.reader import DAY_S
 
     for output in outputs:
         _check_output(output)
+    earlier = read_baseline(baseline) if baseline else None
     console = Console.detect()
     target = settings.resolve(os.environ)
     if team is not None:
@@ -87,7 +96,7 @@ def command(
     tell = progress_line(console)
     transport = ThrottledTransport(target, checkpoint.usage, tell)
     app = target.host if target.local else find_app(target.host, os.environ.get("DD_SITE", ""))
-    request = Request(source, app, tags, 0 if no_replay else max_replays, replay_days * DAY_S)
+    request = Request(source, app, tags, 0 if no_replay else max_replays, replay_days * DAY_S, earlier)
     audit = Audit(transport, request, checkpoint, tell)
     with collect_rarely():
         report = audit.run()
@@ -134,7 +143,7 @@ def _format(report: Report, form: str) -> str:
 
 def _print(console: Console, report: Report, form: str, *, show_all: bool) -> None:
     from sightline_project.audit.text import format_lines
-    from sightline_project.doctor.findings import Health
+    from sightline_project.health.findings import Health
 
     if form != "text":
         console.out(_format(report, form), end="")
@@ -146,8 +155,9 @@ def _print(console: Console, report: Report, form: str, *, show_all: bool) -> No
 
 
 def _choose_exit_code(report: Report) -> int:
-    from sightline_project.doctor.findings import Health
+    from sightline_project.audit.model import Status
+    from sightline_project.health.findings import Health
 
-    if any(entry.health.is_fault for entry in report.entries):
+    if report.select(Status.NEW):
         return ExitCode.FAILED
-    return ExitCode.OK if any(entry.health is Health.NO_FAULT for entry in report.entries) else ExitCode.NOTHING
+    return ExitCode.NOTHING if all(entry.health is Health.NOT_CHECKED for entry in report.entries) else ExitCode.OK

@@ -28,10 +28,12 @@ from sightline_datadog.sync.listing import WITH_STATES, list_entries
 from sightline_datadog.sync.tag_policies import read_policies
 from sightline_datadog.sync.validation import fill_message
 from sightline_datadog.transport_protocol import Transport
-from sightline_project.doctor.reader import DAY_S, HOUR_S, Reader, UnreadError
-from sightline_project.doctor.replay import Agreement, replay
-from sightline_project.doctor.triggers import Triggers, list_last_triggers
 from sightline_project.doctor.verdicts import Verdict
+from sightline_project.health.errors import UnreadError
+from sightline_project.health.reader import DAY_S, HOUR_S, Reader
+from sightline_project.health.record import list_last_triggers
+from sightline_project.health.replay import Agreement, replay
+from sightline_project.health.triggers import Triggers
 from sightline_slo.suggestions.known_names import rank_operation
 
 SUBJECT = "assumption"

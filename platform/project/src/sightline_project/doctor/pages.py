@@ -12,20 +12,28 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.project.moves import Move
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.evaluate.scopes import read_rule_scope
 from sightline_datadog.external_documents import ExternalDocument
 from sightline_datadog.monitor_roles import ParsedMonitor, explain_refusal
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
-from sightline_datadog.sync.listing import list_entries
+from sightline_datadog.sync.listing import list_entries, list_monitors_with_states
 from sightline_datadog.sync.managed_objects import take_inventory
 from sightline_datadog.sync.matching import match_objects
 from sightline_datadog.sync.moves import apply_moves
 from sightline_datadog.sync.remote import to_object
-from sightline_project.doctor.handles import Directory, list_handles
-from sightline_project.doctor.mutes import Groups, Mute, list_mutes
 from sightline_project.doctor.verdicts import Verdict
+from sightline_project.health.handles import Directory
+from sightline_project.health.mutes import Groups, Mute, list_mutes
+from sightline_project.health.recipients import (
+    UNREACHABLE,
+    UNREACHABLE_FIX,
+    describe_stop,
+    find_rules,
+    list_handles,
+    list_recipients,
+    list_unreachable,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Sequence
@@ -86,19 +94,31 @@ class PageCheck:
         self._unread: dict[Kind, str] = {}
         self._objects: dict[Mark | tuple[Kind, str], _Body] = {}
 
-    def run(self, alerts: Sequence[Alert], tell: Callable[[str], None]) -> Iterator[Verdict]:
-        """Yield a verdict for each reason why alerts may reach nobody, with their names; then those on handles."""
-        if not alerts:
-            yield Verdict("unknown", "page", "no valid file declares an alert, so none was checked")
+    def read(self, alerts: Sequence[Alert], tell: Callable[[str], None]) -> None:
+        """Read what the target has for these alerts, unless that is done."""
+        if self._lists or not alerts:
             return
         tell("reading monitors and downtimes")
         for kind in {Kind.SLO, Kind.DOWNTIME, Kind.NOTIFICATION_RULE} | {alert.document.kind for alert in alerts}:
             self._read(kind)
         self._match(alerts)
+
+    def find_live(self, owner: str, document: Document) -> _Body | None:
+        """Return the object that was read for a document of a project name."""
+        if isinstance(document, ExternalDocument):
+            return self._objects.get((document.kind, document.id or str(document.body.get("name"))))
+        return self._objects.get(Mark(owner, document.kind, document.key))
+
+    def run(self, alerts: Sequence[Alert], tell: Callable[[str], None]) -> Iterator[Verdict]:
+        """Yield a verdict for each reason why alerts may reach nobody, with their names; then those on handles."""
+        if not alerts:
+            yield Verdict("unknown", "page", "no valid file declares an alert, so none was checked")
+            return
+        self.read(alerts, tell)
         reasons: dict[Verdict, list[str]] = {}
         users: dict[Handle, dict[str, None]] = {}
         for alert in alerts:
-            live = self._find(alert)
+            live = self.find_live(alert.owner, alert.document)
             for verdict in list(self._check(alert, live)) or [Verdict("ok", "page", "pushed and not muted")]:
                 reasons.setdefault(verdict, []).append(alert.name)
             for body in (alert.document.body, live or {}):
@@ -113,16 +133,18 @@ class PageCheck:
         tell("")
 
     def _check_handles(self, users: Mapping[Handle, Collection[str]]) -> Iterator[Verdict]:
-        for verdict, handles in group_by(users, self._directory.look_up).items():
+        for lookup, handles in group_by(users, self._directory.look_up).items():
             # Each wrong handle gets a line, so that none is hidden in "and 3 more".
-            for shown in [handles] if verdict.state in {"ok", "unknown"} else [[handle] for handle in handles]:
-                message = f"{join_names([handle.text for handle in shown])}: {verdict.message}"
+            for shown in [handles] if lookup.state in {"ok", "unknown"} else [[handle] for handle in handles]:
+                message = f"{join_names([handle.text for handle in shown])}: {lookup.message}"
                 where = join_names(list({name: None for handle in shown for name in users[handle]}))
-                yield replace(verdict, message=message, where=where)
+                yield Verdict(lookup.state, "handle", message, lookup.help, where)
 
     def _read(self, kind: Kind) -> None:
+        transport = self._transport
+        entries = list_monitors_with_states(transport) if kind is Kind.MONITOR else list_entries(transport, kind)
         try:
-            self._lists[kind] = [body for body in list_entries(self._transport, kind) if not ENDPOINTS[kind].dead(body)]
+            self._lists[kind] = [body for body in entries if not ENDPOINTS[kind].dead(body)]
         except SightlineError as error:
             self._lists[kind] = []
             self._unread[kind] = f"{error.message}: {error.why}"
@@ -140,12 +162,6 @@ class PageCheck:
             matched = match_objects(remote, alert.declared, owner, move)
             for address, objects in take_inventory(matched, owner).managed.items():
                 self._objects[Mark(owner, *address)] = objects[0].body
-
-    def _find(self, alert: Alert) -> _Body | None:
-        document = alert.document
-        if isinstance(document, ExternalDocument):
-            return self._objects.get((document.kind, document.id or str(document.body.get("name"))))
-        return self._objects.get(Mark(alert.owner, document.kind, document.key))
 
     def _check(self, alert: Alert, live: _Body | None) -> Iterator[Verdict]:
         declared = alert.document.body
@@ -172,6 +188,9 @@ class PageCheck:
             return Verdict("unknown", "page", f"no handle, and {self._unread[Kind.NOTIFICATION_RULE]}")
         if rules := find_rules(self._lists[Kind.NOTIFICATION_RULE], alert.groups, body):
             return Verdict("unknown", "page", f"no handle; the notification rule `{rules[0]['name']}` is not checked")
+        if unreachable := list_unreachable(body):
+            names = join_names([handle.text for handle in unreachable])
+            return Verdict("failed", "page", f"{names}: {UNREACHABLE}", UNREACHABLE_FIX)
         if alert.forgotten:
             return Verdict("failed", "page", "a page without a handle or a notification rule", "add `notify:`")
         return Verdict("warning", "page", "no handle is declared for the state Alert")
@@ -206,20 +225,3 @@ class PageCheck:
         if Kind.DOWNTIME in self._unread:
             fix = "reading downtimes needs the permission monitors_downtime"
             yield Verdict("unknown", "page", f"may be muted: {self._unread[Kind.DOWNTIME]}", fix)
-
-
-def find_rules(rules: Sequence[_Body], groups: Groups, body: _Body) -> list[_Body]:
-    """Return the notification rules that may route the alerts of a monitor."""
-    return [rule for rule in rules if groups.match(read_rule_scope(rule), body.get("tags") or ()) is not False]
-
-
-def list_recipients(body: _Body) -> list[Handle]:
-    """Return the handles that the state Alert notifies."""
-    return list_handles(str(body.get("message") or ""), on_alert=True)
-
-
-def describe_stop(body: _Body) -> str:
-    """Say why an alert is switched off; empty if it is on."""
-    if body.get("draft_status") == "draft":
-        return "a draft, which notifies nobody"
-    return "paused" if body.get("status") == "paused" else ""

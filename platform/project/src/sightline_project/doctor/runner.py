@@ -3,35 +3,29 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.network import find_proxy
 from sightline_core.project.model import Project
-from sightline_core.quantities import join_names
 from sightline_datadog import settings
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import ExternalDocument
-from sightline_datadog.query import tree
 from sightline_datadog.sites import is_datadog
 from sightline_project.compiler import CompiledEnvironment, compile_environment
 from sightline_project.doctor.access import check_keys, check_reading, check_writing
 from sightline_project.doctor.assumptions import check_assumptions
 from sightline_project.doctor.endpoints import check_endpoints
-from sightline_project.doctor.findings import Finding, report_unread
-from sightline_project.doctor.handles import Directory
-from sightline_project.doctor.inspection import check_logs, check_settings, collect
 from sightline_project.doctor.installation import check_installation, has_extra
-from sightline_project.doctor.late_data import Wait, check_ages, list_waits
 from sightline_project.doctor.missing_data import DataCheck
 from sightline_project.doctor.mixed_kinds import check_span_kinds
+from sightline_project.doctor.monitors import KINDS, FindLive, check_firing, needs_each_query, to_verdicts
 from sightline_project.doctor.pages import Alert, PageCheck, list_alerts
 from sightline_project.doctor.prometheus import check_prometheus
-from sightline_project.doctor.reader import BATCH_SIZE, DAY_S, Reader, UnreadError
-from sightline_project.doctor.silence import Use, check_silence
 from sightline_project.doctor.verdicts import Verdict
+from sightline_project.health.handles import Directory
+from sightline_project.health.reader import Reader
 from sightline_project.loader import find_file, load_project
 from sightline_project.part_compiler import read_external, report_failure
 
@@ -50,33 +44,32 @@ def examine(
         SightlineError: the project file cannot be read, or has no such environment.
     """
     project, findings, _ = load_project() if find_file() else (None, [], {})
-    documents: list[Document] = []
+    owned: dict[str, list[Document]] = {}
     alerts: list[Alert] = []
-    waits: list[Wait] = []
     kinds = {Kind.SLO, Kind.MONITOR, Kind.DASHBOARD}
     environments = [compile_environment(project, environment) for environment in project.select(env)] if project else []
     if project is not None:
         for compiled in environments:
-            documents += [document for owned in compiled.documents.values() for document in owned]
+            for owner, documents in compiled.documents.items():
+                owned.setdefault(owner, []).extend(documents)
             findings += compiled.findings
             alerts += _list_alerts(compiled)
-            waits += [wait for owned in compiled.documents.values() for wait in list_waits(owned)]
-        kinds = {document.kind for document in documents}
+        kinds = {document.kind for documents in owned.values() for document in documents}
         for part in (part for part in project.unmanaged if part.area == "external"):
             try:
                 external, part_findings, _ = read_external(part)
             except SightlineError as error:
                 external, part_findings = [], [report_failure(part, error)]
-            documents, findings = [*documents, *external], [*findings, *part_findings]
+            owned.setdefault("", []).extend(external)
+            findings += part_findings
             alerts += list_alerts("", external)
-            waits += list_waits(external)
     if first := next((finding for finding in findings if finding.is_error), None):
         fix = "run `sightline check`; files with errors are not checked"
         yield Verdict("failed", "project", first.message, fix, str(first.span or ""))
         broken = {finding.span.file for finding in findings if finding.is_error and finding.span}
-        documents = [document for document in documents if document.span and document.span.file not in broken]
+        for documents in owned.values():
+            documents[:] = [document for document in documents if document.span and document.span.file not in broken]
         alerts = [alert for alert in alerts if alert.document.span and alert.document.span.file not in broken]
-        waits = [wait for wait in waits if wait.monitor.span and wait.monitor.span.file not in broken]
     elif project is None:
         yield Verdict("unknown", "project", "no sightline.yaml, so there are no queries", "run `sightline init`")
     else:
@@ -86,7 +79,7 @@ def examine(
     yield from check_prometheus(environments, period)
     if datadog:
         yield from _check_target(
-            documents, alerts if project else None, waits, kinds=kinds, period=period, tell=tell, read_only=read_only
+            owned, alerts if project else None, kinds=kinds, period=period, tell=tell, read_only=read_only
         )
 
 
@@ -106,9 +99,8 @@ def _list_alerts(compiled: CompiledEnvironment) -> Iterator[Alert]:
 
 
 def _check_target(
-    documents: Sequence[Document],
+    owned: Mapping[str, Sequence[Document]],
     alerts: Sequence[Alert] | None,
-    waits: Sequence[Wait],
     *,
     kinds: Collection[Kind],
     period: tuple[int, int],
@@ -136,20 +128,19 @@ def _check_target(
         yield _NOT_CHECKED
         return
     reader = Reader(transport, lambda: period[1])
+    documents = [document for declared in owned.values() for document in declared]
+    pages = PageCheck(transport, Directory(None if is_backend else transport), period[1])
     try:
         yield from check_reading(transport, kinds)
         if not is_backend and not read_only:
             yield from check_writing(transport, kinds, target.app_key)
-        yield from DataCheck(transport, *period, partial(_look_back, reader, period[1] - period[0])).run(
-            documents, tell
-        )
-        yield from check_ages(transport, waits, period[1])
+        pages.read(alerts or (), tell)
+        yield from _check_data(reader, owned, pages.find_live, period[1] - period[0], tell)
         yield from check_span_kinds(transport, documents, *period)
-        yield from _check_monitors(reader, documents)
     except SightlineError as error:
         yield Verdict.of("data", error)
     if alerts is not None:
-        yield from PageCheck(transport, Directory(None if is_backend else transport), period[1]).run(alerts, tell)
+        yield from pages.run(alerts, tell)
     tell("trying monitors, queries and endpoints")
     try:
         yield from check_assumptions(reader, [own for own in documents if not isinstance(own, ExternalDocument)])
@@ -159,34 +150,20 @@ def _check_target(
     tell("")
 
 
-def _look_back(reader: Reader, since_s: int, queries: list[tree.MetricQuery]) -> dict[tree.MetricQuery, Finding | None]:
-    """Return what the history says about empty queries. With less than a day, the user has asked for fresh data."""
-
-    def check(query: tree.MetricQuery) -> Finding | None:
-        try:
-            return check_silence(reader, query, Use(is_established=False))
-        except UnreadError as error:
-            return report_unread(str(error))
-
-    return dict(zip(queries, reader.run(check, queries), strict=True)) if since_s >= DAY_S else {}
-
-
-def _check_monitors(reader: Reader, documents: Sequence[Document]) -> Iterator[Verdict]:
-    """Yield the verdicts on thresholds, full windows and log searches."""
-    monitors = [document for document in documents if document.kind is Kind.MONITOR]
-    names: dict[Verdict, list[str]] = {}
-    for start in range(0, len(monitors), BATCH_SIZE):
-        batch = monitors[start : start + BATCH_SIZE]
-        results = reader.run(
-            lambda monitor: collect(check_settings(reader, monitor), check_logs(reader, monitor)), batch
-        )
-        for monitor, findings in zip(batch, results, strict=True):
-            for finding in findings:
-                verdict = Verdict(
-                    "failed" if finding.health.is_fault else "unknown", "monitor", finding.evidence, finding.fix
-                )
-                names.setdefault(verdict, []).append(monitor.name)
-    yield from (replace(verdict, where=join_names(found)) for verdict, found in names.items())
+def _check_data(
+    reader: Reader,
+    owned: Mapping[str, Sequence[Document]],
+    find_live: FindLive,
+    since_s: int,
+    tell: Callable[[str], None],
+) -> Iterator[Verdict]:
+    """Yield the verdicts on monitors and SLOs, and then those on the queries that must each have recent data."""
+    tell("reading the data of monitors and SLOs")
+    results = check_firing(reader, owned, find_live)
+    strict = [document for declared in owned.values() for document in declared if document.kind not in KINDS]
+    strict += [document for document, findings in results if needs_each_query(document, findings, since_s)]
+    yield from to_verdicts(results, since_s)
+    yield from DataCheck(reader, since_s).run(strict, tell)
 
 
 def _find_env(documents: Sequence[Document]) -> str:

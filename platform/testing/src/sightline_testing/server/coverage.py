@@ -21,7 +21,7 @@ from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import SERVICE_CHECK, Records
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.service_checks import KEPT_S
-from sightline_project.doctor.missing_data import find_traffic
+from sightline_project.health.queries import find_traffic
 from sightline_testing.coverage_results import Result, State
 from sightline_testing.server.coverage_metrics import explain_metric
 from sightline_testing.server.coverage_queries import Query, Search, list_uses

@@ -9,7 +9,7 @@ from sightline_core.quantities import join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.query import tree
 from sightline_local.store.metric_scans import read_percentile
-from sightline_project.doctor.missing_data import explain_operation, explain_tags, find_traffic
+from sightline_project.health.queries import explain_operation, explain_tags, find_traffic
 
 if TYPE_CHECKING:
     from sightline_local.store.series import SeriesIndex, SeriesRow

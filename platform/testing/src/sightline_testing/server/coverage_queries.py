@@ -18,7 +18,7 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_datadog.references import references
-from sightline_project.doctor.missing_data import list_mapping_queries, simplify
+from sightline_project.health.queries import list_mapping_queries, simplify
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

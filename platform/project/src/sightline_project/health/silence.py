@@ -20,16 +20,17 @@ from sightline_datadog.query import canonical, tree
 from sightline_datadog.query.filter_tags import list_fixed_tags, list_selected_tags
 from sightline_datadog.query.filters import join_filters, split_filter
 from sightline_datadog.rhythm import find_usual_silence_s, has_stopped
-from sightline_project.doctor.findings import Finding, Health
-from sightline_project.doctor.missing_data import (
+from sightline_project.health.findings import Cause, Finding, Health
+from sightline_project.health.queries import (
     explain_groups,
     explain_operation,
     explain_tags,
     find_traffic,
     simplify,
 )
-from sightline_project.doctor.reader import DAY, DAY_S, HOUR_S, MONTH, RETENTION, History, Reader
-from sightline_project.doctor.spellings import (
+from sightline_project.health.rarity import ORIGINS, counts_failures
+from sightline_project.health.reader import DAY, DAY_S, HOUR_S, MONTH, RETENTION, History, Reader
+from sightline_project.health.spellings import (
     find_respelling,
     is_related,
     is_respelling,
@@ -41,7 +42,8 @@ from sightline_project.doctor.spellings import (
 MAX_CANDIDATES = 4
 _WEEK_AND_DAY_S = 8 * DAY_S
 _MIN_POINTS = 3
-_ORIGINS = ("service:", "env:", "host:")
+_Renaming = tuple[str, str]
+"""An old name and a new one."""
 _RESTORE = "send the data again, or point the query at what replaced it"
 
 
@@ -103,13 +105,15 @@ class _Silence:
         windows = (DAY_S, _WEEK_AND_DAY_S, MONTH.length_s)
         self._window_s = max((window for window in windows if window <= silent_s), default=4 * HOUR_S)
         self._outcomes = list(filter(names_outcome, list_selected_tags(query.where)))
-        labels = [tag for tag in list_selected_tags(query.where) if not tag.startswith(_ORIGINS)]
-        self._counts_failures = use.counts_failures or any(map(names_failure, [query.metric, *labels]))
+        self._counts_failures = use.counts_failures or counts_failures(query)
 
     def explain(self) -> Finding | None:
         """Return the finding; None if the query only counts failures of something that goes on."""
-        if self._query.metric.startswith("trace.") and (traffic := find_traffic(self._query)):
-            return check_silence(self._reader, traffic, Use(self._use.is_established))
+        if traffic := find_traffic(self._query):
+            finding = check_silence(self._reader, traffic, Use(self._use.is_established))
+            # Another library's metric of the same name may have other outcomes, so it needs a closer look.
+            if finding is None or traffic.metric != self._query.metric:
+                return finding
         metrics = self._reader.list_metrics(self._window_s)
         if not any(metrics):
             return self._doubt("no other metric arrives either")
@@ -125,28 +129,36 @@ class _Silence:
 
     def _explain_without_new_name(self, metrics: KnownNames, tags: list[str]) -> Finding:
         if tags and not self._counts_failures and (fix := self._explain_missing_key(tags)):
-            return self._accuse("the metric arrives without that tag", fix)
+            return self._accuse("the metric arrives without that tag", fix, self._name_loss(metrics, tags))
         if tag := self._find_vanished_tag():
             fix = explain_tags(self._query, tags) if tags else _RESTORE
-            return self._accuse(f"no metric has had the tag {tag} for a month", fix)
+            return self._accuse(
+                f"no metric has had the tag {tag} for a month", fix, f"filter by `{tag}`, which sends no metrics"
+            )
         if self._counts_failures:
             other = "a changed name" if self._seconds else "a wrong name"
             return self._doubt(f"that is normal while nothing fails, but {other} looks the same")
         if self._seconds:
-            return self._doubt("its history does not show whether it has stopped or only pauses")
+            doubt = self._doubt("its history does not show whether it has stopped or only pauses")
+            return replace(doubt, fix="check that the metric is still sent")
         counts_events = self._outcomes or self._query.has("as_count") or self._query.has("as_rate")
         if counts_events or not self._use.is_established:
             return self._doubt("it may be waiting for its first event, or for a new service")
-        return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
+        return self._accuse(
+            self._describe_survivors(tags), self._suggest(metrics, tags), self._name_loss(metrics, tags)
+        )
 
     def _explain_stop(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
         if successor := self._find_successor(dict(self._list_candidates(metrics, tags))):
-            name, began = successor
-            return self._accuse(f"{name} began on {format_date(began)}", f"did you mean `{name}`?")
+            (old, name), began = successor
+            cause = f"{'filter by' if tags else 'read'} `{old}`, which became `{name}`"
+            return self._accuse(f"{name} began on {format_date(began)}", f"did you mean `{name}`?", cause, began)
         # Failures may simply have ended, unless the metric used to say so with zeros.
         may_have_ended = (self._counts_failures or self._outcomes) and all(self._past.points.values())
         if not may_have_ended and has_stopped(self._seconds, self._past.age_s):
-            return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
+            return self._accuse(
+                self._describe_survivors(tags), self._suggest(metrics, tags), self._name_loss(metrics, tags)
+            )
         return self._explain_groups(tags)
 
     def _explain_absence(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
@@ -154,14 +166,23 @@ class _Silence:
         for key, values in by_key(dict.fromkeys(list_fixed_tags(self._query.where))).items():
             if len(values) > 1:
                 fix = f"for any of them, write `{key} IN ({', '.join(values)})`, and AND for the other commas"
-                return self._accuse(f"it requires several values of {key} at once", fix)
+                return self._accuse(
+                    f"it requires several values of {key} at once", fix, "require several values of one tag"
+                )
         if metric not in metrics and (name := find_respelling(metric, metrics.shortlist(metric))):
-            return self._accuse(f"{name} arrives", f"did you mean `{name}`?")
+            return self._accuse(
+                f"{name} arrives", f"did you mean `{name}`?", f"read `{metric}`, which is sent as `{name}`"
+            )
         for tag in self._list_missing_tags(tags):
             if name := find_respelling(tag, tags):
-                return self._accuse(f"the metric arrives with {name}", f"did you mean `{name}`?")
+                cause = f"filter by `{tag}`, which is sent as `{name}`"
+                return self._accuse(f"the metric arrives with {name}", f"did you mean `{name}`?", cause)
         if metric.endswith(".hits") and (operations := self._explain_operation()):
-            return self._accuse(operations, "use the metric of one of these operations")
+            return self._accuse(
+                operations,
+                "use the metric of one of these operations",
+                "read an operation that the service does not have",
+            )
         return self._explain_groups(tags)
 
     def _explain_groups(self, tags: list[str]) -> Finding | None:
@@ -170,7 +191,8 @@ class _Silence:
             return None
         if not is_in_rhythm(self._reader.read(to_probe(replace(self._query, by=())), MONTH)):
             return None
-        return self._accuse(f"the metric arrives without the tag {missing[0]}, so there is no group", missing[1])
+        cause = f"group by `{missing[0]}`, which the metric does not have"
+        return self._accuse(f"the metric arrives without the tag {missing[0]}, so there is no group", missing[1], cause)
 
     def _explain_operation(self) -> str:
         return explain_operation(self._query, lambda tag: list(self._reader.list_metrics(self._window_s, tag)))
@@ -184,21 +206,21 @@ class _Silence:
         wanted = map(str.lower, list_selected_tags(self._query.where))
         return [tag for tag in wanted if not any(fits(tag, known) for known in tags)]
 
-    def _list_candidates(self, metrics: KnownNames, tags: list[str]) -> Iterator[tuple[str, tree.MetricQuery]]:
-        """Yield the names that may have replaced one of the query's, each with a query for all of its points."""
+    def _list_candidates(self, metrics: KnownNames, tags: list[str]) -> Iterator[tuple[_Renaming, tree.MetricQuery]]:
+        """Yield how one of the query's names may have been replaced, with a query for all points of the new name."""
         everything = tree.MetricQuery("avg", self._query.metric, join_filters(()))
         if not tags:
             for name in _list_nearest(self._query.metric, metrics.shortlist(self._query.metric)):
                 if not self._counts_failures or share_subject(self._query.metric, name):
-                    yield name, replace(everything, metric=name)
+                    yield (self._query.metric, name), replace(everything, metric=name)
         for tag in self._list_missing_tags(tags):
             # When one outcome ends, another begins: `phase:running` is not the new name of `phase:pending`.
             alike = [known for known in tags if not names_outcome(tag) or _is_same_outcome(tag, known)]
             for name in _list_nearest(tag, KnownNames(alike).shortlist(tag)):
-                yield name, replace(everything, where=join_filters([tree.Term(name)]))
+                yield (tag, name), replace(everything, where=join_filters([tree.Term(name)]))
 
-    def _find_successor(self, candidates: dict[str, tree.MetricQuery]) -> tuple[str, int] | None:
-        """Return the name that began when the query stopped and still arrives, and the time of its first point."""
+    def _find_successor(self, candidates: dict[_Renaming, tree.MetricQuery]) -> tuple[_Renaming, int] | None:
+        """Return the renaming whose new name began when the query stopped and still arrives, and when it began."""
         if len(self._seconds) < _MIN_POINTS:
             return None
         first = self._seconds[0]
@@ -206,13 +228,13 @@ class _Silence:
         earliest = max(last - _WEEK_AND_DAY_S, (first + last) // 2)
         latest = last + max(2 * find_usual_silence_s(self._seconds), DAY_S)
         period = MONTH if self._past.step_s == MONTH.step_s else RETENTION
-        for name, history in zip(candidates, self._reader.read_all(candidates.values(), period), strict=True):
+        for renaming, history in zip(candidates, self._reader.read_all(candidates.values(), period), strict=True):
             if (
                 len(history.points) >= _MIN_POINTS
                 and is_in_rhythm(history)
                 and earliest <= min(history.points) <= latest
             ):
-                return name, min(history.points)
+                return renaming, min(history.points)
         return None
 
     def _may_be_unused(self, tags: list[str]) -> bool:
@@ -257,7 +279,7 @@ class _Silence:
 
     def _list_origins(self) -> list[str]:
         tags = map(str.lower, list_fixed_tags(self._query.where))
-        return sorted((tag for tag in tags if tag.startswith(_ORIGINS)), reverse=True)
+        return sorted((tag for tag in tags if tag.startswith(ORIGINS)), reverse=True)
 
     def _describe_survivors(self, tags: list[str]) -> str:
         if tags:
@@ -288,11 +310,29 @@ class _Silence:
             return f"{text} has had no data for about {format_elapsed(self._past.age_s)}"
         return f"{text} has had no data since {format_date(self._seconds[-1])}"
 
-    def _accuse(self, evidence: str, fix: str) -> Finding:
-        return Finding(Health.CANNOT_FIRE, "data", f"{self._describe()}; {evidence}", fix, self._past.draw())
+    def _name_loss(self, metrics: KnownNames, tags: list[str]) -> str:
+        """Return the cause of a silence without a new name: the widest thing that is gone."""
+        if tags:
+            missing = self._list_missing_tags(tags)
+            return (
+                f"filter by `{missing[0]}`, which does not arrive" if missing else "have a filter that matches nothing"
+            )
+        for tag in self._list_origins()[:1]:
+            if not any(self._reader.list_metrics(self._window_s, tag)):
+                return f"filter by `{tag}`, which sends no metrics"
+        name = self._query.metric
+        prefixes = (name[: dot.end()] for dot in re.finditer(r"\.", name))
+        gone = next((prefix for prefix in prefixes if not any(other.startswith(prefix) for other in metrics)), "")
+        return f"read `{f'{gone}*' if gone else name}`, which does not arrive"
+
+    def _accuse(self, evidence: str, fix: str, cause: str, at: int = 0) -> Finding:
+        finding = self._doubt(evidence)
+        return replace(finding, health=Health.CANNOT_FIRE, fix=fix, chart=self._past.draw(), cause=Cause(cause, at))
 
     def _doubt(self, reason: str) -> Finding:
-        return Finding(Health.NOT_CHECKED, "data", f"{self._describe()}; {reason}")
+        began = self._seconds[-1] + self._past.step_s if self._seconds else 0
+        evidence = f"{self._describe()}; {reason}"
+        return Finding(Health.NOT_CHECKED, "data", evidence, began=began, is_unseen=not self._seconds)
 
 
 def _list_nearest(name: str, known: Iterable[str]) -> list[str]:

@@ -1,4 +1,4 @@
-"""Reads when Datadog says that monitors triggered, from their events and the states of their groups."""
+"""Reads when Datadog says that monitors triggered, from their events."""
 
 from __future__ import annotations
 
@@ -6,9 +6,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from sightline_core.typed_values import mapping, pick, pick_text
-from sightline_project.doctor.inspection import read_time
-from sightline_project.doctor.reader import DAY_S, Reader, UnreadError, parse_answer
+from sightline_core.typed_values import pick, pick_text
+from sightline_project.health.errors import UnreadError, parse_answer
+from sightline_project.health.reader import DAY_S, Reader
+from sightline_project.health.record import read_time
 
 WEEK_S = 7 * DAY_S
 MAX_PAGES = 20
@@ -66,12 +67,6 @@ def find_changes(events: Iterable[Change]) -> dict[str, list[Change]]:
         if event.state not in {"OK", before}:
             changes.setdefault(event.monitor_id, []).append(event._replace(before=before))
     return changes
-
-
-def list_last_triggers(monitor: Mapping[str, Any]) -> list[int]:
-    """Return when each group of a monitor last passed a threshold, in Unix seconds."""
-    groups = mapping(pick(monitor, "state", "groups")).values()
-    return [at for group in groups if (at := group.get("last_triggered_ts")) and at != group.get("last_nodata_ts")]
 
 
 def _parse_events(body: Any) -> list[Change]:

@@ -9,13 +9,13 @@ from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.query import canonical, parse_metric_query, read_monitor_query
 from sightline_datadog.rhythm import has_stopped
-from sightline_project.doctor.full_windows import count_windows
-from sightline_project.doctor.inspection import is_blocked
-from sightline_project.doctor.missing_data import simplify
-from sightline_project.doctor.ranges import check_threshold, find_alert_range
-from sightline_project.doctor.reader import History
-from sightline_project.doctor.silence import to_probe
-from sightline_project.doctor.spellings import is_related, is_respelling, names_failure
+from sightline_project.health.full_windows import count_windows
+from sightline_project.health.inspection import is_blocked
+from sightline_project.health.queries import simplify
+from sightline_project.health.ranges import check_threshold, find_alert_range
+from sightline_project.health.reader import History
+from sightline_project.health.silence import to_probe
+from sightline_project.health.spellings import is_related, is_respelling, names_failure
 from tests.support.tables import table
 
 

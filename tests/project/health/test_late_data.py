@@ -4,10 +4,8 @@ import pytest
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.series import Data, Line
-from sightline_project.doctor.late_data import Wait, check_ages, find_late, list_waits
-from tests.datadog.sync.builders import Api, alert
-from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
-from tests.support.tables import table
+from sightline_project.health.late_data import Wait, find_late, list_waits
+from tests.datadog.sync.builders import alert
 
 HITS, ERRORS = "sum:hits{*}", "sum:errors{*}"
 
@@ -70,39 +68,3 @@ def test_a_query_is_counted_with_those_of_all_its_slos():
     slos = [Document(Kind.SLO, key, {"query": f"{HITS} - sum:{key}{{*}}"}) for key in "ab"]
     monitors = [alert("m", query=f"sum(last_5m):{HITS} > 1"), alert("n", query=f"sum(last_5m):{HITS} - {ERRORS} > 1")]
     assert [wait.slo_queries for wait in list_waits(slos + monitors)] == [{HITS, "sum:a{*}", "sum:b{*}"}] * 2
-
-
-def wait_for(key, seconds, query=HITS, slo_queries=()):
-    return Wait(alert(key), seconds, frozenset({query}), frozenset(slo_queries))
-
-
-@table(
-    ("age", "waits", "verdicts"),
-    {
-        "in time": (2, [wait_for("a", 300)], []),
-        "a monitor": (11, [wait_for("a", 300)], ["warning: set `options.evaluation_delay` to 900 seconds; monitor a"]),
-        "an SLO": (
-            10,
-            [wait_for("a", 300), wait_for("b", 300, HITS, [HITS])],
-            ["warning: `alerting.evaluation_delay: 10m`"],
-        ),
-        "the shortest wait": (
-            11,
-            [wait_for("a", 600), wait_for("b", 300), wait_for("c", 900)],
-            ["warning: 11 minutes old, but a monitor only looks back 5 minutes"],
-        ),
-        "an hour": (60, [wait_for("a", 300)], ["warning: to 3600"]),
-        "stopped": (61, [wait_for("a", 300)], ["warning: check that the metric is still sent"]),
-        "rare beside the SLO's requests": (11, [wait_for("a", 300, ERRORS, [HITS])], []),
-        "no data": (11, [wait_for("a", 300, "sum:none{*}")], []),
-        "refused": (11, [wait_for("a", 300), wait_for("b", 300, "sum:refused{*}")], ["unknown: not all monitors"]),
-    },
-)
-def test_the_warning_names_the_delay_to_set(age, waits, verdicts):
-    def find(query):
-        count = {f"{HITS}.rollup(sum, 60)": 90, f"{ERRORS}.rollup(sum, 60)": 10}.get(query, 0)
-        return {"": [(NOW - 60 * (age + step), 1) for step in range(count)]}
-
-    api = Api({QUERY: answer_queries(find)})
-    assert_verdicts(check_ages(api, waits, NOW), verdicts)
-    assert int(api.queries[0]["from"]) == NOW - 86400

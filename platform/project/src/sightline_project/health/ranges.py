@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 from sightline_datadog.evaluate.thresholds import describe_comparator, passes
 from sightline_datadog.query import tree
 from sightline_datadog.query.filters import split_filter
-from sightline_project.doctor.findings import Finding, Health
-from sightline_project.doctor.reader import History
-from sightline_project.doctor.spellings import names_failure, split_words
+from sightline_project.health.findings import Finding, Health
+from sightline_project.health.reader import History
+from sightline_project.health.spellings import names_failure, split_words
 
 Read = Callable[[tree.MetricQuery], History]
 _UNCHANGED = frozenset({"", "exclude_null", "timeshift"})

@@ -2,7 +2,9 @@
 
 import pytest
 
-from sightline_project.doctor.handles import Directory, list_handles
+from sightline_project.doctor.verdicts import Verdict
+from sightline_project.health.handles import Directory
+from sightline_project.health.recipients import list_handles
 from tests.datadog.sync.builders import Api
 from tests.project.doctor.builders import assert_verdicts, entries
 from tests.support.tables import table
@@ -78,7 +80,8 @@ def serve():
 
 
 def look_up(api, message):
-    return list(map(Directory(api).look_up, list_handles(message)))
+    lookups = map(Directory(api).look_up, list_handles(message))
+    return [Verdict(lookup.state, "handle", lookup.message, lookup.help) for lookup in lookups]
 
 
 @pytest.mark.parametrize(("handle", "verdict"), HANDLES.items(), ids=HANDLES)

@@ -26,9 +26,9 @@ from sightline_datadog.evaluate.states import State, Transition
 from sightline_datadog.evaluate.thresholds import describe_comparator
 from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import canonical, tree
-from sightline_project.doctor.inspection import read_time
-from sightline_project.doctor.reader import DAY, DAY_S, HOUR_S, MONTH, Reader
-from sightline_project.doctor.triggers import Change, Triggers, list_last_triggers
+from sightline_project.health.reader import DAY, DAY_S, HOUR_S, MONTH, Reader
+from sightline_project.health.record import list_last_triggers, read_time
+from sightline_project.health.triggers import Change, Triggers
 
 MAX_GROUPS = 50
 TOLERANCE_S = 300

@@ -1,4 +1,4 @@
-"""Reads what the checks of monitors ask for. A failed request is an exception, so it never looks like missing data."""
+"""Reads what the checks of monitors ask for, in few requests."""
 
 from __future__ import annotations
 
@@ -10,10 +10,13 @@ from urllib.parse import quote
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.suggestions import KnownNames
+from sightline_datadog.answers import parse_metric_names, parse_tags
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.series import Data, Failed, Result, read_separately, split_batches
-from sightline_datadog.transport_protocol import Answer, Transport
-from sightline_project.doctor.findings import Chart
+from sightline_datadog.transport_protocol import Transport
+from sightline_project.health.errors import PendingError, UnreadError, parse_answer, to_error
+from sightline_project.health.findings import Chart
+from sightline_project.health.log_counts import LogCounter
 
 Item = TypeVar("Item")
 Value = TypeVar("Value")
@@ -36,14 +39,6 @@ class Period(NamedTuple):
 DAY = Period(DAY_S, 60)
 MONTH = Period(30 * DAY_S, HOUR_S)
 RETENTION = Period(450 * DAY_S, 8 * HOUR_S)
-
-
-class UnreadError(Exception):
-    """A request failed; the message says which and why."""
-
-
-class _PendingError(Exception):
-    """A query waits for the next batch."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +72,8 @@ class Reader:
         self.transport = transport
         self.now = int(clock())
         self.lookups = 0
+        self.logs = LogCounter(transport)
+        self._lasting: Failed | None = None
         self._clock = clock
         self._results: dict[tuple[str, int, int], Result] = {}
         self._pending: dict[tuple[str, int, int], None] = {}
@@ -89,7 +86,7 @@ class Reader:
         while len(done) < len(items):
             for index, item in enumerate(items):
                 if index not in done:
-                    with suppress(_PendingError):
+                    with suppress(PendingError):
                         done[index] = check(item)
             self._send_pending()
         self._results.clear()
@@ -98,19 +95,28 @@ class Reader:
     def _send_pending(self) -> None:
         for (start, end), requests in group_by(self._pending, lambda request: request[1:]).items():
             for batch in split_batches([text] for text, _, _ in requests):
-                for text, result in zip(batch, read_separately(self.transport, batch, start, end), strict=True):
+                for text, result in zip(batch, self._send(batch, start, end), strict=True):
                     self._results[text, start, end] = result
         self._pending.clear()
+        self.logs.send()
+
+    def _send(self, batch: Sequence[str], start: int, end: int) -> Sequence[Result]:
+        if self._lasting:
+            return [self._lasting] * len(batch)
+        results = list(read_separately(self.transport, batch, start, end))
+        if isinstance(results[-1], Failed) and results[-1].is_lasting:
+            self._lasting = results[-1]
+        return results
 
     def query(self, requests: Sequence[tuple[str, int, int]]) -> list[Data | None]:
         """Return the data of each query between two Unix seconds; None if it has no point."""
         if missing := [request for request in requests if request not in self._results]:
             self._pending.update(dict.fromkeys(missing))
-            raise _PendingError
+            raise PendingError
         results = [self._results[request] for request in requests]
         for result in results:
             if isinstance(result, Failed):
-                raise UnreadError(_describe_failure("metrics", "timeseries_query", result.answer, result.reason))
+                raise to_error(result, "metrics", "timeseries_query")
         return [result if isinstance(result, Data) else None for result in results]
 
     def read_all(self, queries: Iterable[tree.MetricQuery], period: Period) -> list[History]:
@@ -143,13 +149,13 @@ class Reader:
     def list_metrics(self, window_s: int, tag: str = "") -> KnownNames:
         """Return the metrics that were sent in the last seconds; only those with a tag, if one is given."""
         query = [("from", str(self.now - window_s)), *([("tag_filter", tag)] if tag else [])]
-        return self._list(f"{window_s} tag {tag}", "/api/v1/metrics", query, lambda body: body["metrics"])
+        return self._list(f"{window_s} tag {tag}", "/api/v1/metrics", query, parse_metric_names)
 
     def list_tags(self, metric: str, window_s: int) -> KnownNames:
         """Return the tags that a metric was sent with in the last seconds."""
         query = [("window[seconds]", str(max(window_s, _MIN_TAG_WINDOW_S)))]
         path = f"/api/v2/metrics/{quote(metric, safe='')}/all-tags"
-        return self._list(f"{window_s} {path}", path, query, lambda body: body["data"]["attributes"]["tags"])
+        return self._list(f"{window_s} {path}", path, query, parse_tags)
 
     def _list(self, key: str, path: str, query: Sequence[tuple[str, str]], parse: Callable[[Any], Any]) -> KnownNames:
         def read() -> KnownNames:
@@ -157,7 +163,7 @@ class Reader:
             if self.lookups > MAX_LOOKUPS:
                 raise UnreadError(f"a run looks up at most {MAX_LOOKUPS} lists of names")
             answer = self.transport.request("GET", path, query=query)
-            return KnownNames(sorted(parse_answer(answer, parse, "names of metrics and tags", "metrics_read") or ()))
+            return KnownNames(parse_answer(answer, parse, "names of metrics and tags", "metrics_read"))
 
         return self.remember(key, read)
 
@@ -167,31 +173,8 @@ class Reader:
             try:
                 self._answers[key] = read()
             except UnreadError as error:
-                self._answers[key] = UnreadError(str(error))
+                self._answers[key] = error
         value: Value = self._answers[key]
         if isinstance(value, UnreadError):
-            raise UnreadError(str(value))
+            raise value.with_traceback(None)
         return value
-
-
-def parse_answer(answer: Answer, parse: Callable[[Any], Value], what: str, scope: str) -> Value:
-    """Return what `parse` finds in a complete answer; `what` was read, and needs `scope`.
-
-    Raises:
-        UnreadError: the request failed, or the answer is partial or not Datadog's.
-    """
-    if not answer.ok:
-        raise UnreadError(_describe_failure(what, scope, answer, answer.errors))
-    try:
-        meta = answer.body.get("meta") or {}
-        if meta.get("status") == "timeout" or meta.get("warnings"):
-            raise UnreadError(f"cannot read {what}: Datadog's answer is incomplete")
-        return parse(answer.body)
-    except (AttributeError, LookupError, TypeError, ValueError):
-        raise UnreadError(f"cannot read {what}: unexpected form of the answer") from None
-
-
-def _describe_failure(what: str, scope: str, answer: Answer, reason: str) -> str:
-    if answer.status in {401, 403}:
-        return f"cannot read {what}: the application key lacks the scope {scope}"
-    return f"cannot read {what}: {reason[:300]}"

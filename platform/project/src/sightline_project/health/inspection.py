@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime
 from typing import Any
 
 from sightline_datadog.document_fields import monitor_query, options
@@ -20,16 +19,27 @@ from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_datadog.query.filters import join_filters, split_filter
 from sightline_datadog.query.problems import QuerySyntaxError
-from sightline_project.doctor import ranges
-from sightline_project.doctor.findings import Finding, Health, report_unread
-from sightline_project.doctor.full_windows import check_full_window
-from sightline_project.doctor.log_searches import SearchCheck, list_searches
-from sightline_project.doctor.reader import DAY, DAY_S, Reader, UnreadError
-from sightline_project.doctor.silence import Use, check_silence, to_probe
-from sightline_project.doctor.spellings import names_failure
+from sightline_project.health import ranges
+from sightline_project.health.errors import RefusedError, UnreadError
+from sightline_project.health.findings import UNREAD, Finding, Health, report_unread
+from sightline_project.health.full_windows import check_full_window
+from sightline_project.health.log_counts import AGGREGATIONS_PER_100_MONITORS, OverBudgetError
+from sightline_project.health.log_searches import SearchCheck, list_searches
+from sightline_project.health.rarity import alerts_on_any
+from sightline_project.health.reader import DAY, DAY_S, Reader
+from sightline_project.health.record import read_time
+from sightline_project.health.refusals import check_refusal
+from sightline_project.health.silence import Use, check_silence, to_probe
+from sightline_project.health.spellings import names_failure
 
 ESTABLISHED_S = 14 * DAY_S
 """A younger monitor may have been written before its service."""
+_OVER_BUDGET = Finding(
+    Health.NOT_CHECKED,
+    UNREAD,
+    f"its logs were not read, because 100 log monitors get {AGGREGATIONS_PER_100_MONITORS} aggregations",
+    "to have them read, select fewer monitors",
+)
 _OPPOSITES: Mapping[str, tree.Comparator] = {">": "<=", ">=": "<", "<": ">=", "<=": ">"}
 
 
@@ -40,21 +50,15 @@ def collect(*checks: Iterable[Finding | None]) -> list[Finding]:
         try:
             for finding in check:
                 findings[finding] = None
+        except OverBudgetError:
+            findings[_OVER_BUDGET] = None
+        except RefusedError as error:
+            findings[Finding(Health.NOT_CHECKED, "query", str(error))] = None
         except UnreadError as error:
             findings[report_unread(str(error))] = None
         except (NotEvaluatedError, QuerySyntaxError) as error:
             findings[Finding(Health.NOT_CHECKED, "query", f"its query cannot be read: {error}")] = None
     return list(filter(None, findings))
-
-
-def read_time(value: object) -> int:
-    """Return a time of Datadog's API in Unix seconds; 0 if there is none."""
-    if isinstance(value, int | float):
-        return int(value)
-    try:
-        return int(datetime.fromisoformat(str(value)).timestamp())
-    except ValueError:
-        return 0
 
 
 def check_settings(reader: Reader, monitor: Document) -> Iterator[Finding | None]:
@@ -67,7 +71,7 @@ def check_settings(reader: Reader, monitor: Document) -> Iterator[Finding | None
     yield _check_threshold(possible, alert, options(monitor))
     if options(monitor).get("require_full_window") is True:
         with suppress(NotEvaluatedError):  # the window of a forecast is in the future
-            yield check_full_window(reader, alert.expression, read_window(alert))
+            yield check_full_window(reader, alert, read_window(alert))
 
 
 def _check_threshold(
@@ -83,16 +87,17 @@ def check_logs(reader: Reader, monitor: Document) -> Iterator[Finding | None]:
     if monitor.body.get("type") != "log alert":
         return
     alert = monitor_query(monitor)
-    searches = []
-    if isinstance(alert, alert_nodes.SearchAlert | alert_nodes.FormulaAlert):
-        searches = list_searches(alert, options(monitor))
+    searches = list_searches(alert, options(monitor))
     if not searches:
         raise NotEvaluatedError("it has no search")
     if isinstance(alert, alert_nodes.SearchAlert) and tree.call_arguments(alert.calls, "rollup")[:1] == ["count"]:
         yield _check_threshold(ranges.COUNT, alert, options(monitor))
     findings = [SearchCheck(reader, search).run() for search in searches]
     for finding in filter(None, findings):
-        yield finding if all(findings) else replace(finding, health=Health.NOT_CHECKED)
+        is_alone = finding.health.is_fault and not all(
+            other and other.health is not Health.NO_FAULT for other in findings
+        )
+        yield replace(finding, health=Health.NOT_CHECKED) if is_alone else finding
 
 
 def check_metrics(reader: Reader, monitor: Document) -> Iterator[Finding]:
@@ -100,13 +105,7 @@ def check_metrics(reader: Reader, monitor: Document) -> Iterator[Finding]:
     alert = monitor_query(monitor)
     if isinstance(alert, tree.MetricAlert):
         use = _describe_use(monitor.body.get("created"), reader.now)
-        yield from _check_expression(reader, alert.expression, replace(use, counts_failures=_alerts_on_any(alert)))
-
-
-def _alerts_on_any(alert: tree.MetricAlert) -> bool:
-    """Whether a single event makes it alert, so that its metric may never be sent while all is well."""
-    is_lowest = (alert.comparator, alert.threshold) in {(">", 0), (">=", 1)}
-    return is_lowest and len(tree.queries(alert.expression)) == 1 and not alert.other
+        yield from _check_expression(reader, alert.expression, replace(use, counts_failures=alerts_on_any(alert)))
 
 
 def check_slo(reader: Reader, slo: Document) -> Iterator[Finding]:
@@ -170,7 +169,9 @@ def _check_expression(reader: Reader, expression: tree.Expression, use: Use) -> 
     queries = tree.queries(expression)
     if any("$" in tag for query in queries for tag in list_selected_tags(query.where)):
         raise NotEvaluatedError("it has a template variable, which only a dashboard fills in")
-    reader.read_all(map(to_probe, queries), DAY)
+    if refusal := check_refusal(reader, queries):
+        yield refusal
+        return
     use = replace(use, metrics=frozenset(query.metric for query in queries))
     findings = {query: finding for query in queries if (finding := check_silence(reader, query, use))}
     if is_blocked(expression, lambda query: query in findings and findings[query].health.is_fault):

@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from difflib import get_close_matches
 from itertools import count
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 from urllib.parse import quote
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import did_you_mean
-from sightline_datadog.evaluate import message_template as template
-from sightline_datadog.evaluate.message_handles import Handle, handles
+from sightline_datadog.evaluate.message_handles import Handle
 from sightline_datadog.sync.responses import extract
-from sightline_project.doctor.verdicts import Verdict
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator
+    from collections.abc import Callable, Collection
 
     from sightline_datadog.transport_protocol import Transport
 
@@ -40,33 +37,19 @@ _PERMISSIONS = {
 }
 _PREFIXES = (*_BY_NAME, *_LISTS, "slack", "team", "oncall", "victorops", "servicenow", "jira", "workflow")
 _MIN_TYPO_SIMILARITY = 0.75
-_COMMANDS = frozenset({"@pagerduty-acknowledge", "@pagerduty-resolve", "@opsgenie-acknowledge", "@opsgenie-close"})
 _PAGE_SIZE = 100
 _NO_DIRECTORY = "The local backend has no integrations"
-_WITH_VARIABLE = re.compile(r"(?<!\S)@[^\s{]*\{\{[^}]*\}\}\S*")
-_ON_ALERT = {
-    "is_alert": True,
-    **dict.fromkeys(("is_warning", "is_no_data", "is_unknown", "is_renotify", "is_alert_to_warning"), False),
-    **dict.fromkeys(("is_recovery", "is_alert_recovery", "is_warning_recovery", "is_no_data_recovery"), False),
-}
-_FOUND = Verdict("ok", "handle", "found")
 
 
-def list_handles(message: str, *, on_alert: bool = False) -> list[Handle]:
-    """Return the recipients in a message; with `on_alert`, only those that an alert can reach."""
-    text = "".join(_flatten(template.parse(message)[0], _ON_ALERT if on_alert else {}))
-    named = [handle for handle in handles(_WITH_VARIABLE.sub("", text)) if handle.text not in _COMMANDS]
-    return named + [Handle(written, "variable") for written in _WITH_VARIABLE.findall(text)]
+class Lookup(NamedTuple):
+    """Whether a handle exists (`ok`), does not (`failed`), may not (`warning`), or could not be looked up."""
+
+    state: Literal["ok", "failed", "warning", "unknown"]
+    message: str
+    help: str = ""
 
 
-def _flatten(nodes: Iterable[template.Node], holds: dict[str, bool]) -> Iterator[str]:
-    for node in nodes:
-        if isinstance(node, template.Block):
-            for branch, condition in ((node.inside, not node.negated), (node.otherwise, node.negated)):
-                if holds.get(node.name, condition) == condition:
-                    yield from (" ", *_flatten(branch, holds), " ")
-        else:
-            yield node.text if isinstance(node, template.Text) else node.written
+_FOUND = Lookup("ok", "found")
 
 
 class Directory:
@@ -75,16 +58,16 @@ class Directory:
     def __init__(self, transport: Transport | None) -> None:
         self._transport = transport
         self._answers: dict[tuple[str, tuple[tuple[str, str], ...]], Any] = {}
-        self._refusals: dict[str, Verdict] = {}
+        self._refusals: dict[str, Lookup] = {}
 
-    def look_up(self, handle: Handle) -> Verdict:
+    def look_up(self, handle: Handle) -> Lookup:
         """Say whether a handle exists. After an error, no other handle of its kind is asked for."""
         kind = handle.kind
         name = handle.text[1:].removeprefix(kind).removeprefix("-")
         if kind == "person" and (near := _correct_prefix(handle.text)):
             # Datadog does not document whether the case of a prefix matters.
-            typo = Verdict("failed", "handle", "no integration has this prefix", f"did you mean `{near}`?")
-            return replace(typo, state="unknown") if near.lower() == handle.text.lower() else typo
+            typo = Lookup("failed", "no integration has this prefix", f"did you mean `{near}`?")
+            return typo._replace(state="unknown") if near.lower() == handle.text.lower() else typo
         if self._transport is None:
             return _not_checked("the local backend has no integrations")
         if kind not in _PERMISSIONS or not name:
@@ -96,7 +79,7 @@ class Directory:
         except SightlineError as error:
             return self._give_up(handle, error.why)
 
-    def _give_up(self, handle: Handle, why: str) -> Verdict:
+    def _give_up(self, handle: Handle, why: str) -> Lookup:
         if _NO_DIRECTORY in why:
             self._transport = None
             return self.look_up(handle)
@@ -107,7 +90,7 @@ class Directory:
         """Whether a request for a handle of this kind has failed."""
         return handle.kind in self._refusals
 
-    def _find(self, kind: str, name: str) -> Verdict:
+    def _find(self, kind: str, name: str) -> Lookup:
         if kind in _BY_NAME:
             return _FOUND if self._get(f"{_BY_NAME[kind]}/{quote(name, safe='')}", dict) else _missing(kind, name, ())
         if kind in _LISTS:
@@ -119,7 +102,7 @@ class Directory:
             return self._find_user(name)
         return self._find_team(kind, name)
 
-    def _find_channel(self, name: str) -> Verdict:
+    def _find_channel(self, name: str) -> Lookup:
         """The API lists channels only by account, and no accounts; the name of either may have hyphens."""
         known = []
         for hyphen in re.finditer("-", name):
@@ -130,17 +113,17 @@ class Directory:
         if name in known:
             return _FOUND
         if known:
-            return Verdict("warning", "handle", "the account lists no such channel", _suggest("slack", name, known))
+            return Lookup("warning", "the account lists no such channel", _suggest("slack", name, known))
         return _not_checked("a channel can only be looked up with its account", "write `@slack-ACCOUNT-CHANNEL`")
 
-    def _find_user(self, email: str) -> Verdict:
+    def _find_user(self, email: str) -> Lookup:
         users = self._get("/api/v2/users", _read_entries, {"filter": email}) or ()
         states = {user["status"] for user in users if user["email"].lower() == email.lower()}
         if not states:
             return _not_checked("Datadog also sends to addresses that are not its users'")
-        return _FOUND if "Active" in states else Verdict("failed", "handle", "disabled and invited users get no email")
+        return _FOUND if "Active" in states else Lookup("failed", "disabled and invited users get no email")
 
-    def _find_team(self, kind: str, name: str) -> Verdict:
+    def _find_team(self, kind: str, name: str) -> Lookup:
         teams = {}
         for number in count():
             query = {"page[size]": str(_PAGE_SIZE), "page[number]": str(number)}
@@ -152,7 +135,7 @@ class Directory:
             return _missing(kind, name, teams)
         path = f"/api/v2/on-call/teams/{quote(teams[name], safe='')}/on-call"
         if kind == "oncall" and not self._get(path, _read_responders, {"include": "responders"}):
-            return Verdict("warning", "handle", "nobody of this team is on call now")
+            return Lookup("warning", "nobody of this team is on call now")
         return _FOUND
 
     def _get(self, path: str, read: Callable[[Any], Any], query: dict[str, str] | None = None) -> Any:
@@ -193,12 +176,10 @@ def _suggest(kind: str, name: str, known: Collection[str]) -> str:
     return f"did you mean `@{kind}-{near}`?" if near else "correct it, or add it in Datadog"
 
 
-def _missing(kind: str, name: str, known: Collection[str]) -> Verdict:
+def _missing(kind: str, name: str, known: Collection[str]) -> Lookup:
     # The API does not list the older connectors of Microsoft Teams.
-    return Verdict(
-        "warning" if kind == "teams" else "failed", "handle", "not found in Datadog", _suggest(kind, name, known)
-    )
+    return Lookup("warning" if kind == "teams" else "failed", "not found in Datadog", _suggest(kind, name, known))
 
 
-def _not_checked(why: str, fix: str = "") -> Verdict:
-    return Verdict("unknown", "handle", f"not looked up: {why}", fix)
+def _not_checked(why: str, fix: str = "") -> Lookup:
+    return Lookup("unknown", f"not looked up: {why}", fix)
