@@ -7,6 +7,7 @@ import pytest
 from sightline_core.outputs.times import format_timestamp
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.search.conditions import read_search
+from sightline_project.audit.text import list_causes
 from tests.project.audit.test_states import HOUR, MONITOR, audit
 from tests.project.doctor.builders import NOW
 
@@ -55,7 +56,14 @@ def test_a_hundred_searches_share_few_requests_and_each_gets_its_own_logs():
 def test_what_twenty_requests_cannot_settle_goes_by_the_record(record, verdict):
     report, requests = run([f"service:s1 order -word{n}" for n in range(100)], **record)
     assert requests <= 20
-    assert Counter(list_verdicts(report)) == Counter(["no fault found"] * 18 + [verdict] * 82)
+    assert Counter(list_verdicts(report)) == Counter(["no fault found"] * 17 + [verdict] * 83)
+
+
+def test_a_renamed_environment_is_one_cause():
+    report, requests = run([f"service:s{n} env:production status:error" for n in range(40)])
+    (group,) = list_causes(report)["Causes"]
+    assert group.describe() == "40 monitors search `env:production`, which is sent as `env:prod`"
+    assert requests == 3
 
 
 def test_a_refused_search_hides_no_other():

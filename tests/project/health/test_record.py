@@ -101,6 +101,7 @@ def sent(every_s, newest_s, value=1):
 STOPPED = sent(HOUR, 10 * DAY)
 FULL = {"options": {"require_full_window": True}}
 ERRORS = {"query": "sum(last_5m):sum:a.errors{*}.as_count() > 5"}
+POLLED = {"query": "avg(last_5m):avg:aws.rds.swap_usage{*} by {host} > 5"}
 RATIO = {"query": "avg(last_5m):avg:a{*} / avg:b{*} > 5"}
 
 
@@ -109,6 +110,8 @@ RATIO = {"query": "avg(last_5m):avg:a{*} / avg:b{*} > 5"}
     {
         "daily and late": (no_data(360), sent(DAY, 36 * HOUR), "cannot fire: although its data arrives"),
         "daily and late, without a record": ({}, sent(DAY, 36 * HOUR), "not checked: is late, or has missed a turn"),
+        "polled late": (POLLED, sent(60, 660), "cannot fire: evaluation_delay"),
+        "but seen after each poll": (POLLED | ALIVE, sent(60, 660), "no fault found: may skip evaluations"),
         "daily and in time": ({}, sent(DAY, 20 * HOUR), "no fault found"),
         "between two runs": (no_data(12), sent(14 * DAY, 12 * DAY + HOUR), "no fault found"),
         "an idle ratio": (RATIO | no_data(90), sent(600, 0, value=0), "no fault found"),

@@ -24,15 +24,16 @@ from sightline_project.health.errors import PendingError, RefusedError, UnreadEr
 
 AGGREGATIONS_PER_100_MONITORS = 20
 ALL_INDEXES = ("*",)
+LISTED_FACETS = ("service", "env")
 SCOPE = "logs_read_data"
 _PATH = "/api/v2/logs/analytics/aggregate"
 _FACETS = ("service", "source", "host")
 _PLAIN_VALUE = re.compile(r'(\w[\w.-]*)|"(\w[\w.-]*)"')
 _MAX_TERMS = 50
 _MAX_BUCKETS = 100
-_MAX_SERVICES = 1000
+_MAX_VALUES = 1000
 _MONTH_S = 30 * 86400
-_SERVICES_S = 4 * 3600
+_RECENT_S = 4 * 3600
 _HOURLY = {"compute": [{"aggregation": "count", "type": "timeseries", "interval": "1h"}]}
 
 Points = dict[int, float]
@@ -89,8 +90,8 @@ class LogCounter:
         self.oldest = 0
 
     def allow(self, monitors: int) -> None:
-        """Set the budget for a number of log monitors. One request is kept back for `list_services`."""
-        self._left = math.ceil(AGGREGATIONS_PER_100_MONITORS * max(monitors, 100) / 100) - 1
+        """Set the budget for a number of log monitors. The requests of `list_tags` are kept back."""
+        self._left = math.ceil(AGGREGATIONS_PER_100_MONITORS * max(monitors, 100) / 100) - len(LISTED_FACETS)
 
     def count(self, search: Count) -> Points:
         """Return the logs of the last month by the Unix second of their hour.
@@ -110,14 +111,14 @@ class LogCounter:
         self._pending[search] = None
         raise PendingError
 
-    def list_services(self) -> list[str]:
-        """Return the services with recent logs, as `service:NAME`.
+    def list_tags(self, facet: str) -> list[str]:
+        """Return the values that recent logs have for one of `LISTED_FACETS`, as `FACET:VALUE`.
 
         Raises:
             UnreadError: the request failed.
         """
-        answer = self._post("*", _SERVICES_S, ALL_INDEXES, {"group_by": [{"facet": "service", "limit": _MAX_SERVICES}]})
-        return parse_answer(answer, _parse_services, "logs", SCOPE)
+        answer = self._post("*", _RECENT_S, ALL_INDEXES, {"group_by": [{"facet": facet, "limit": _MAX_VALUES}]})
+        return parse_answer(answer, lambda body: _parse_tags(body, facet), "logs", SCOPE)
 
     def send(self) -> None:
         """Send what is pending, the fullest requests first."""
@@ -207,5 +208,5 @@ def _parse_counts(body: Any, facet: str) -> dict[str, Points]:
     }
 
 
-def _parse_services(body: Any) -> list[str]:
-    return [f"service:{bucket['by']['service']}" for bucket in body["data"]["buckets"]]
+def _parse_tags(body: Any, facet: str) -> list[str]:
+    return [f"{facet}:{bucket['by'][facet]}".lower() for bucket in body["data"]["buckets"]]

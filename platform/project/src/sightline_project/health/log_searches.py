@@ -18,7 +18,7 @@ from sightline_datadog.query.search import parse_search
 from sightline_datadog.rhythm import has_stopped
 from sightline_project.health.errors import parse_answer
 from sightline_project.health.findings import Cause, Finding, Health
-from sightline_project.health.log_counts import ALL_INDEXES, SCOPE, Count, build_filter, join_terms
+from sightline_project.health.log_counts import ALL_INDEXES, LISTED_FACETS, SCOPE, Count, build_filter, join_terms
 from sightline_project.health.reader import HOUR_S, MONTH, History, Reader
 from sightline_project.health.silence import is_in_rhythm
 from sightline_project.health.spellings import find_respelling, names_failure
@@ -116,19 +116,31 @@ class SearchCheck:
         return Finding(health, "query", evidence, fix, began=self._reader.now, cause=cause)
 
     def _explain_origin(self, origin: History) -> Finding:
-        services = self._reader.remember("services of logs", self._reader.logs.list_services)
-        wanted = [search_text(term).replace('"', "") for term in self._origin if term.key == "service"]
-        missing = next((service for service in wanted if service not in services), "")
-        near = find_respelling(missing, services)
-        if services and _has_stopped(origin):
-            # Without the key, which makes any two tags look alike.
-            by_name = {service.removeprefix("service:"): service for service in services}
-            near = near or by_name.get(did_you_mean(missing.removeprefix("service:"), by_name) or "", "")
-        elif not near:
-            return self._doubt(origin, "the logs may be rare, excluded from the index, or hidden from this key")
-        return self._accuse(
-            origin, "other services' logs arrive", near, f"search `{origin.title}`, which sends no logs"
-        )
+        is_stopped = _has_stopped(origin)
+        for term in self._origin:
+            wanted = search_text(term).replace('"', "").lower()
+            if not isinstance(term, tree.Term) or term.key not in LISTED_FACETS or "*" in wanted:
+                continue
+            known = self._list_tags(term.key)
+            if wanted in known:
+                continue
+            near = find_respelling(wanted, known)
+            if is_stopped and not near:
+                # Without the key, which makes any two tags look alike.
+                by_value = {tag.partition(":")[2]: tag for tag in known}
+                near = by_value.get(did_you_mean(wanted.partition(":")[2], by_value) or "", "")
+            if near:
+                return self._accuse(
+                    origin, f"logs arrive with {near}", near, f"search `{wanted}`, which is sent as `{near}`"
+                )
+        if is_stopped and self._list_tags("service"):
+            return self._accuse(
+                origin, "other services' logs arrive", "", f"search `{origin.title}`, which sends no logs"
+            )
+        return self._doubt(origin, "the logs may be rare, excluded from the index, or hidden from this key")
+
+    def _list_tags(self, facet: str) -> list[str]:
+        return self._reader.remember(f"{facet} of logs", lambda: self._reader.logs.list_tags(facet))
 
     def _explain_field(self, field: str, history: History, origin: History) -> Finding:
         where = build_filter(origin.title, MONTH.length_s, self._indexes)

@@ -160,7 +160,7 @@ def weigh(findings: Sequence[Finding], record: Record, *, seen_at: int = 0, is_r
 
 
 def refute(finding: Finding, record: Record) -> Finding:
-    """Withdraw "cannot fire" while the monitor alerts, or if it has triggered since the fault began."""
+    """Withdraw "cannot fire" if the monitor alerts, has triggered since the fault began, or sees late points."""
     is_about_silence = finding.check in _OF_DATA and finding.health is not Health.NO_FAULT
     if finding.health is not Health.CANNOT_FIRE and not (is_about_silence and record.is_alerting):
         return finding
@@ -168,6 +168,10 @@ def refute(finding: Finding, record: Record) -> Finding:
         works = is_about_silence and _reports_silence(record, finding.began)
         health = Health.NO_FAULT if works else Health.NOT_CHECKED
         return Finding(health, ALERTING, f"{record.describe_alert()}; {finding.evidence}", finding.fix)
+    # Polled points are youngest just after each poll, which a single reading misses.
+    if finding.check == "delay" and record.living_groups:
+        evidence = f"by Datadog's record, {record.describe_life()}, but it may skip evaluations: {finding.evidence}"
+        return Finding(Health.NO_FAULT, RECORD, evidence, finding.fix)
     # The last points stay in its window for a while.
     afterglow_s = longest_window(monitor_query(record.monitor)) + read_delay_s(options(record.monitor))
     began = max(record.modified, finding.began and finding.began + afterglow_s)

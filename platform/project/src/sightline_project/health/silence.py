@@ -312,11 +312,12 @@ class _Silence:
 
     def _name_loss(self, metrics: KnownNames, tags: list[str]) -> str:
         """Return the cause of a silence without a new name: the widest thing that is gone."""
+        if tags and (group := explain_groups(self._query, tags)):
+            return f"group by `{group[0]}`, which the metric does not have"
+        if tags and (missing := self._list_missing_tags(tags)):
+            return f"filter by `{missing[0]}`, which does not arrive"
         if tags:
-            missing = self._list_missing_tags(tags)
-            return (
-                f"filter by `{missing[0]}`, which does not arrive" if missing else "have a filter that matches nothing"
-            )
+            return "have a filter that matches nothing"
         for tag in self._list_origins()[:1]:
             if not any(self._reader.list_metrics(self._window_s, tag)):
                 return f"filter by `{tag}`, which sends no metrics"
