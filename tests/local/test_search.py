@@ -61,6 +61,7 @@ FOUND = {
     "@a.b.c:[5 TO 7]": [1, 2], "@a.b.c:{5 TO *}": [2, 3], "@status:503": [1], "status:503": [],
     "@duration:>1.5s": [2, 3], "@duration:[1000ms TO 2s]": [1, 2], "trace_id:(2 OR 0000000000000003)": [2, 3],
     "http://pay:80/x?y=1": [2], "exit -1": [2], "KeyError: 'id'": [3], '"region":"eu"': [1], "@x':'OR'1": [],
+    r'service:\"cart\"': [], 'service:"cart"': [3],
     "exit -1 service:orders -@ok:true": [2], "http://pay:80 NOT env:test": [], "west OR id env:prod": [2, 3],
 }  # fmt: skip
 

@@ -28,7 +28,7 @@ def find_referenced(kind: Kind, reference: object, among: DocumentIndex) -> Docu
     return among.get((kind, match[2] if match and match[1] == kind else f"#{reference}"))
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=512)
 def read_query(monitor_type: str, text: str) -> tuple[AnyMonitorQuery | None, tuple[Problem, ...]]:
     """Parse a monitor's query. Cached, because several rules read the same one."""
     return read_monitor_query(monitor_type, text)

@@ -39,6 +39,12 @@ def check_full_window(reader: Reader, alert: tree.MetricAlert, window: Window) -
     period = MONTH if window.bucket_s >= HOUR_S else DAY
     sparse = []
     for query, history in zip(queries, reader.read_all(map(to_probe, queries), period), strict=True):
+        # Most metrics have a point in nearly every step, and counting their windows takes longer than reading them.
+        if (
+            len(history.points) >= period.length_s // period.step_s - MAX_EMPTY_BUCKETS
+            and window.bucket_s >= period.step_s
+        ):
+            continue
         full, with_data = count_windows(history.points, reader.now - period.length_s, reader.now, window)
         if full <= MIN_FULL_SHARE * with_data:
             sparse.append((_fills_in_outage(query, alert, history), history, full, with_data))
