@@ -61,6 +61,7 @@ def save(report, folder):
             "1 new, 0 mended, 0 known, 0 accepted",
             "1 dead page",
         ),
+        "a misspelt pager": ({}, {"message": "@pagerdooty-a"}, "1 new, 0 mended, 0 known, 0 accepted", "1 dead page"),
         "not checked": (
             DEAD_PAGE,
             UNREAD,

@@ -79,7 +79,7 @@ def read_baseline(path: Path) -> Baseline:
 def _parse_entry(entry: Any) -> EarlierEntry:
     faults = [found for found in entry["findings"] if Health(found["verdict"]).is_fault and not found.get("accepted")]
     is_dead_page = bool(entry["pages"]) and Health(entry["verdict"]).is_dead
-    return _parse_carried({**entry, "checks": [fault["check"] for fault in faults], "dead_page": is_dead_page})
+    return _parse_carried({"dead_page": is_dead_page, **entry, "checks": [fault["check"] for fault in faults]})
 
 
 def _parse_carried(entry: Any) -> EarlierEntry:

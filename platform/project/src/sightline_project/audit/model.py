@@ -27,6 +27,7 @@ class Entry:
 
     Attributes:
         url: empty if the address of the app is unknown.
+        is_meant_to_page: it has the handle of a pager, even if that is misspelt or can never be reached.
         known: the checks whose faults the baseline has.
     """
 
@@ -40,6 +41,7 @@ class Entry:
     findings: tuple[Finding, ...]
     replay: Replay | None = None
     creator: str = ""
+    is_meant_to_page: bool = False
     known: frozenset[str] = frozenset()
 
     @property
@@ -50,7 +52,7 @@ class Entry:
     @property
     def is_dead_page(self) -> bool:
         """Whether it is meant to wake somebody, and would not."""
-        return self.pages and self.health.is_dead
+        return (self.pages or self.is_meant_to_page) and self.health.is_dead
 
     @property
     def owner(self) -> tuple[str, str]:
@@ -85,7 +87,7 @@ class Entry:
             }
             for finding in self.findings
         ]
-        fields = {name: getattr(self, name) for name in names}
+        fields = {name: getattr(self, name) for name in names} | {"dead_page": self.is_dead_page}
         return {"verdict": self.health, **fields, "findings": findings, "replay": self.replay and asdict(self.replay)}
 
 

@@ -11,10 +11,10 @@ from sightline_datadog.evaluate.downtimes import Downtime, read_mutes
 from sightline_datadog.evaluate.message_handles import Handle
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.evaluate.scopes import read_rule_scope
-from sightline_datadog.monitor_groups import list_states
+from sightline_datadog.monitor_groups import is_paging, list_states
 from sightline_project.audit.organisation import QUALITY, Organisation
 from sightline_project.health.findings import Cause, Finding, Health, report_unread
-from sightline_project.health.handles import Directory
+from sightline_project.health.handles import Directory, correct_prefix
 from sightline_project.health.mutes import Groups
 from sightline_project.health.reader import DAY_S
 from sightline_project.health.recipients import (
@@ -72,6 +72,13 @@ def list_reached(monitor: Document, organisation: Organisation) -> list[Handle]:
     """Return the handles that a monitor's alerts may notify, by its message or by notification rules."""
     routed = list_routed(organisation.rules, Groups.of(monitor, {}), monitor.body) if organisation.rules else []
     return list(dict.fromkeys([*list_recipients(monitor.body), *routed]))
+
+
+def is_meant_to_page(monitor: Document) -> bool:
+    """Whether it would page if its handles were spelt right, and their conditions could hold."""
+    written = list_handles(str(monitor.body.get("message") or ""), on_alert=True)
+    names = [(handle.kind == "person" and correct_prefix(handle.text)) or handle.text for handle in written]
+    return bool(names) and is_paging({**monitor.body, "message": " ".join(names)})
 
 
 def check_handles(monitor: Document, organisation: Organisation, directory: Directory) -> Iterator[Finding]:

@@ -27,7 +27,7 @@ from sightline_project.audit.model import EarlierEntry, Entry, Report, Service
 from sightline_project.audit.noise import check_noise
 from sightline_project.audit.organisation import list_parts, read_organisation
 from sightline_project.audit.parts import add_inherited
-from sightline_project.audit.reach import UNCONFIRMED, check_handles, check_mutes, list_reached
+from sightline_project.audit.reach import UNCONFIRMED, check_handles, check_mutes, is_meant_to_page, list_reached
 from sightline_project.audit.services import find_unwatched, read_services
 from sightline_project.health.errors import RefusedError, UnreadError
 from sightline_project.health.findings import (
@@ -303,6 +303,7 @@ class Audit:
             findings=tuple(self._list_findings(document)),
             replay=self._replays.get(document.address),
             creator=next(filter(None, (pick_text(body, "creator", key) for key in ("name", "handle", "email"))), ""),
+            is_meant_to_page=not is_slo and is_meant_to_page(document),
             known=baseline.list_known(str(document.kind), document.id) if baseline else frozenset(),
         )
 

@@ -64,7 +64,7 @@ class Directory:
         """Say whether a handle exists. After an error, no other handle of its kind is asked for."""
         kind = handle.kind
         name = handle.text[1:].removeprefix(kind).removeprefix("-")
-        if kind == "person" and (near := _correct_prefix(handle.text)):
+        if kind == "person" and (near := correct_prefix(handle.text)):
             # Datadog does not document whether the case of a prefix matters.
             typo = Lookup("failed", "no integration has this prefix", f"did you mean `{near}`?")
             return typo._replace(state="unknown") if near.lower() == handle.text.lower() else typo
@@ -164,7 +164,7 @@ def _read_responders(body: Any) -> Any:
     return body["data"].get("relationships", {}).get("responders", {}).get("data")
 
 
-def _correct_prefix(text: str) -> str:
+def correct_prefix(text: str) -> str:
     """Return a handle with the integration's prefix that it misspells; empty if it resembles none."""
     prefix, *rest = re.split(r"[-_.]", text[1:], maxsplit=1)
     near = get_close_matches(prefix.lower(), _PREFIXES, 1, _MIN_TYPO_SIMILARITY)
