@@ -32,6 +32,8 @@ SERIES = [
     ("ancient.size", WEB, ages(80, 50), 3),
     ("pool.size", "service:cart", BEFORE, 3),
     ("pool.size", "service:cart-api", AFTER, 3),
+    ("app.lag", "env:prod", BEFORE, 3),
+    ("app.lag", "env:preprod", LIVE, 3),
     ("cache.size", "node:a", BEFORE, 3),
     ("cache.size", "node_name:a", AFTER, 3),
     ("backup.duration", WEB, ages(20, 0.6, DAY), 3),
@@ -52,6 +54,8 @@ SERIES = [
 LOGS = [
     ("web", ages(9, 4), {"duration_ms": 5, "route": "/"}),
     ("web", ages(4), {"elapsed_ms": 5, "route": "/"}),
+    ("mail-1", ages(9, 4), {}),
+    ("mail-2", ages(9), {}),
     ("billing", ages(9, 4), {}),
     ("billing-api", ages(4), {}),
 ]
@@ -109,6 +113,7 @@ CASES = {
     "mistyped metric": (gauge("avg:queue.dept{*}"), "cannot fire: did you mean `queue.depth`?", {}),
     "mistyped tag": (gauge("avg:queue.depth{env:production}"), "cannot fire: did you mean `env:prod`?", {}),
     "renamed tag": (gauge("avg:pool.size{service:cart}"), "cannot fire: did you mean `service:cart-api`?", {}),
+    "a sibling goes on": (gauge("avg:app.lag{env:prod}"), "cannot fire: no longer has `env:prod`; send the data", {}),
     "wrong key": (count("web.requests{status_code:500}"), "cannot fire: without that tag", {}),
     "renamed group": (gauge("avg:cache.size{*} by {node}"), "cannot fire: did you mean `node_name`?", {}),
     "wrong group after OR": (gauge("avg:queue.depth{env:prod OR env:dev} by {pod}"), "cannot fire: no group", {}),
@@ -145,6 +150,7 @@ CASES = {
     "stopped field": (logs("service:web @duration_ms:>900"), "cannot fire: arrive without @duration_ms", {}),
     "mistyped field": (logs("service:web @elapsedMs:>900"), "cannot fire: did you mean `@elapsed_ms`?", {}),
     "renamed logs": (logs("service:billing status:error"), "cannot fire: did you mean `service:billing-api`?", {}),
+    "logs of a sibling go on": (logs("service:mail-1"), "cannot fire: send the logs again", {}),
     "check": ('"ntp.in_sync".over("*").by("host").last(2).count_by_status()', "not checked: `service check`", {}),
     "no handle": (DEPTH, "reaches nobody: no handle", {"message": "Look."}),
     "recovery only": (

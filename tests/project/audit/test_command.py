@@ -143,7 +143,7 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
 @pytest.mark.parametrize(
     ("selection", "code", "words"),
     [
-        ("--team logs", 1, "12 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 5 no fault found"),
+        ("--team logs", 1, "13 monitors, 0 SLOs: 4 cannot fire, 4 not checked, 5 no fault found"),
         ("--team web --tag case:nightly --all", 0, "no fault found: nightly"),
         ("--tag case:its-alert", 1, "shop.orders.failures"),
         ("--tag case:check", 3, "1 not checked"),

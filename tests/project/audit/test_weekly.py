@@ -108,10 +108,11 @@ def test_another_file_is_no_baseline(tmp_path, content, words):
         read_baseline(tmp_path / "a.json")
 
 
-def test_a_malformed_monitor_is_not_checked_and_hides_no_other():
-    report = audit({}, {MONITORS: [MONITOR | {"options": []}, MONITOR | IMPOSSIBLE | {"id": 2}]})
+@pytest.mark.parametrize(("monitor", "field"), [(MONITOR | {"options": []}, "options"), ({"id": 1}, "name")])
+def test_a_malformed_monitor_is_not_checked_and_hides_no_other(monitor, field):
+    report = audit({}, {MONITORS: [monitor, MONITOR | IMPOSSIBLE | {"id": 2}]})
     assert [entry.health for entry in report.entries] == ["not checked", "cannot fire"]
-    assert "`options`" in report.entries[0].findings[0].evidence
+    assert f"`{field}`" in report.entries[0].findings[0].evidence
     assert report.is_complete
 
 

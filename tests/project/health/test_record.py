@@ -49,9 +49,14 @@ UNREAD_TYPES = {
     "never evaluated": (SPANS | no_data(0) | {"overall_state_modified": None}, "cannot fire: for 90 days"),
     "just edited": (CHECK | no_data(90) | {"modified": ago(HOUR)}, "not checked: too early"),
     "it notifies of that": (CHECK | no_data(5, ["*"]) | NOTIFIES, "no fault found: alerted for 5 days"),
+    "but only has a handle for Alert": (
+        CHECK | no_data(5, ["*"]) | NOTIFIES | {"message": "{{#is_alert}}@slack-a{{/is_alert}}"},
+        "cannot fire",
+    ),
     "it did, and lost its groups": (CHECK | no_data(5) | NOTIFIES, "not checked: notifies of that"),
     "a process": (search("process", "processes", "haproxy") | no_data(4), "cannot fire"),
     "a process that must not run": (search("process", "processes", "a", threshold="> 0") | no_data(90), "not checked"),
+    "a running test": ({"type": "synthetics alert", "query": "no_query"} | ALIVE, "no fault found: 1 group"),
     "a paused test": ({"type": "synthetics alert", "query": "no_query"} | no_data(90), "cannot fire: paused"),
     "rare events": (search("event-v2", "events", "source:acm") | no_data(90), "not checked: may be normal"),
     "rare failures": (search("rum", "rum", "@type:error") | no_data(90), "not checked: may be normal"),
@@ -73,7 +78,9 @@ def test_the_record_judges_a_monitor_whose_data_is_not_read(fields, expected):
 @table(("fields", "expected"), UNREAD_TYPES)
 def test_doctor_weighs_the_record_of_the_pushed_monitor_alike(fields, expected):
     live = MONITOR | fields
-    declared = Document(Kind.MONITOR, "a", {key: live[key] for key in ("type", "query", "options") if key in live})
+    declared = Document(
+        Kind.MONITOR, "a", {key: live[key] for key in ("type", "query", "options", "message") if key in live}
+    )
     results = check_firing(Reader(Api({}), lambda: NOW), {"shop": [declared]}, lambda *_: live)
     state = {"cannot fire": "failed", "not checked": "unknown", "no fault found": "ok"}[expected.partition(":")[0]]
     assert next(to_verdicts(results, DAY)).state == state

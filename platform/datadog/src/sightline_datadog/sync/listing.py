@@ -36,6 +36,8 @@ def list_monitors(transport: Transport, query: Query = ()) -> list[dict[str, Any
 def list_monitors_with_states(transport: Transport) -> Iterator[dict[str, Any]]:
     """Yield all monitors `WITH_STATES`. Many groups can make a page time out, so the pages then become smaller.
 
+    Only the ID of each is checked.
+
     Raises:
         SightlineError: a page was refused, or even the smallest did not come.
     """
@@ -53,11 +55,15 @@ def list_monitors_with_states(transport: Transport) -> Iterator[dict[str, Any]]:
         if answer is None or (answer.status in _TIMEOUTS and smaller):
             size = smaller.pop(0)
             continue
-        entries = extract(answer, endpoint.parse_page, "list monitors").entries
+        entries = extract(answer, _parse_monitors, "list monitors")
         yield from entries
         if len(entries) < size:
             return
         offset += size
+
+
+def _parse_monitors(body: Any) -> list[dict[str, Any]]:
+    return [{**entry, "id": entry["id"]} for entry in ENDPOINTS[Kind.MONITOR].listed(body)]
 
 
 def read_monitor(transport: Transport, monitor_id: int) -> dict[str, Any] | None:

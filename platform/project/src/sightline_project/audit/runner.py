@@ -265,7 +265,9 @@ class Audit:
                 return Replay(Agreement.NOT_REPLAYED, str(error))
             return saved[key]
 
-        if skipped := len(monitors[self._request.max_replays :]):
+        if monitors and not self._request.max_replays:
+            self._left_out.append("no monitor was replayed")
+        elif skipped := len(monitors[self._request.max_replays :]):
             self._left_out.append(f"the replay left out {count_of(skipped, 'metric monitor')}; see --max-replays")
         size = max(REPLAY_BATCH_DAYS * DAY_S // max(length_s, DAY_S), 1)
         for batch in self._in_batches("replaying", monitors[: self._request.max_replays], size):
@@ -344,7 +346,7 @@ class Audit:
         source = self._request.source
         baseline = self._request.baseline
         if baseline and baseline.source != source:
-            left_out.append(f"the baseline is of {baseline.source}, so the faults of anything else count as new")
+            left_out.append(f"the baseline is of {baseline.source}, and was compared by the IDs of its entries")
         changes = baseline.compare(entries, self._is_deleted) if baseline else None
         return Report(source, self._reader.now, entries, self._unwatched, left_out, not failures, changes)
 

@@ -31,7 +31,10 @@ LEGEND = {
     Health.REACHES_NOBODY: "It is muted without end, or has no handle that exists.",
     Health.NOISY: "It flaps, or has alerted for weeks.",
     Health.NOT_CHECKED: "Its data could not be read, or does not settle the question. Its team should look at it.",
-    Health.NO_FAULT: "No check found anything. That does not show that its threshold is a good one.",
+    Health.NO_FAULT: (
+        "Its data and settings show no fault, or else a note says that Datadog's record shows it alive. "
+        "That does not show that its threshold is a good one."
+    ),
     "dead page": "A monitor that is meant to wake somebody, but cannot fire or reaches nobody.",
     "accepted": f"A tag such as {ACCEPT_TAG}:threshold on the monitor says that its team knows of the fault.",
     "replay": "Sightline evaluated the monitor on its recent data, and compared the result with Datadog's alerts.",
@@ -164,7 +167,7 @@ def format_lines(report: Report, paint: Callable[[str, str], str], *, show_all: 
     for owner, entries in report.by_owner().items():
         yield f"{paint(visible(name_owner(owner)), 'bold')}: {count_verdicts(entries)}"
         for entry in entries:
-            if show_all or entry.status is Status.NEW or any(finding.check == ALERTING for finding in entry.findings):
+            if show_all or entry.status is Status.NEW or (entry.status is None and _needs_a_look(entry)):
                 verdict = paint(entry.health, _COLOURS.get(entry.health, "yellow"))
                 yield f"  {verdict}: {visible(f'{entry.name} ({describe_entry(entry)})')}"
                 yield from (f"      {visible(line)}" for line in list_details(entry))
@@ -176,6 +179,12 @@ def format_lines(report: Report, paint: Callable[[str, str], str], *, show_all: 
         yield paint(LEFT_OUT, "bold")
         yield from (*(f"  {visible(reason)}" for reason in report.left_out), "")
     yield from filter(None, [describe_replays(report), *list_summary(report)])
+
+
+def _needs_a_look(entry: Entry) -> bool:
+    """Whether a monitor without a fault reports stopped data, or is a page of which one handle is wrong."""
+    checks = {finding.check for finding in entry.findings}
+    return ALERTING in checks or ("handle" in checks and (entry.pages or entry.is_meant_to_page))
 
 
 def format_markdown(report: Report) -> str:

@@ -15,6 +15,7 @@ from sightline_project.health import record
 from sightline_project.health.findings import ALERTING, FAILED_REQUEST, Finding, Health, accept, find_worst
 from sightline_project.health.firing import DERIVED_TYPES, FiringCheck
 from sightline_project.health.late_data import LATE_OR_STOPPED
+from sightline_project.health.malformed import find_malformed
 from sightline_project.health.queries import list_metric_queries
 from sightline_project.health.reader import BATCH_SIZE, DAY_S, Reader
 
@@ -40,7 +41,12 @@ def check_firing(reader: Reader, owned: Mapping[str, Sequence[Document]], find_l
 
 def _add_record(document: Document, live: Mapping[str, Any] | None) -> Document:
     """The record of a monitor whose query has been changed in the files is that of another monitor."""
-    if live is None or document.kind is not Kind.MONITOR or "overall_state" not in live:
+    if (
+        live is None
+        or document.kind is not Kind.MONITOR
+        or "overall_state" not in live
+        or find_malformed(Kind.MONITOR, live)
+    ):
         return document
     declared = monitor_query(document)
     pushed = monitor_query(Document(Kind.MONITOR, "", live))

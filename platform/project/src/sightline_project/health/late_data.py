@@ -130,7 +130,8 @@ def _check_slow_metric(wait: Wait, text: str, past: History) -> Iterator[Finding
     pauses = [later - earlier for earlier, later in pairwise(sorted(past.points))]
     if len(pauses) >= _MIN_PAUSES and is_in_rhythm(past) and past.age_s > max(pauses) + past.step_s + wait.seconds:
         evidence = f"{_describe_age(wait, text, past.age_s)}; it is late, or has missed a turn"
-        yield Finding(Health.NOT_CHECKED, "delay", evidence, "if its points are always late, lengthen the window")
+        fix = "check that the metric is still sent; if its points are always late, lengthen the window"
+        yield Finding(Health.NOT_CHECKED, "delay", evidence, fix)
 
 
 def find_late(wait: Wait, found: Mapping[str, Data]) -> Iterator[str]:

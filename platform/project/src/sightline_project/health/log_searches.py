@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -18,7 +19,15 @@ from sightline_datadog.query.search import parse_search
 from sightline_datadog.rhythm import has_stopped
 from sightline_project.health.errors import parse_answer
 from sightline_project.health.findings import Cause, Finding, Health
-from sightline_project.health.log_counts import ALL_INDEXES, LISTED_FACETS, SCOPE, Count, build_filter, join_terms
+from sightline_project.health.log_counts import (
+    ALL_INDEXES,
+    LISTED_FACETS,
+    SCOPE,
+    Count,
+    OverBudgetError,
+    build_filter,
+    join_terms,
+)
 from sightline_project.health.reader import HOUR_S, MONTH, History, Reader
 from sightline_project.health.silence import is_in_rhythm
 from sightline_project.health.spellings import find_respelling, names_failure
@@ -129,6 +138,8 @@ class SearchCheck:
                 # Without the key, which makes any two tags look alike.
                 by_value = {tag.partition(":")[2]: tag for tag in known}
                 near = by_value.get(did_you_mean(wanted.partition(":")[2], by_value) or "", "")
+                if near and not self._has_replaced([tree.Term(near)], origin):
+                    near = ""
             if near:
                 return self._accuse(
                     origin, f"logs arrive with {near}", near, f"search `{wanted}`, which is sent as `{near}`"
@@ -154,11 +165,20 @@ class SearchCheck:
         fields = [] if has_unknown_index else sorted(self._reader.remember(repr(body), read) - {field})
         near = find_respelling(field, fields)
         if _has_stopped(history) and not names_failure(field):
-            near = near or did_you_mean(field, fields) or ""
+            similar = "" if near else did_you_mean(field, fields)
+            if similar and self._has_replaced([*self._origin, tree.Term(f"{similar}:*")], history):
+                near = similar
         elif not near:
             return self._doubt(history, "the field may only be set when something fails")
         evidence = f"the logs of {origin.title} arrive without {field}"
         return self._accuse(history, evidence, near, f"need `{field}`, which the logs do not have")
+
+    def _has_replaced(self, parts: Sequence[tree.Filter], stopped: History) -> bool:
+        """Whether a similar search began late in the life of one that has stopped, rather than ran beside it."""
+        with suppress(OverBudgetError):
+            midlife = (min(stopped.points) + max(stopped.points)) // 2
+            return min(self._count(parts).points, default=0) > midlife
+        return False
 
     def _count(self, parts: Sequence[tree.Filter]) -> History:
         points = self._reader.logs.count(Count.of(parts, self._indexes))

@@ -35,6 +35,8 @@ _SHAPES: Mapping[Kind, _Shape] = {
 
 def find_malformed(kind: Kind, body: Mapping[str, Any]) -> str:
     """Return the path of the first field that has an unexpected form; empty if there is none."""
+    if kind is Kind.MONITOR and "name" not in body:
+        return "name"
     return _find_mismatch(dict(body), _SHAPES[kind], "").lstrip(".")
 
 

@@ -12,6 +12,7 @@ from sightline_datadog.document_fields import groups, monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate import message_template as template
 from sightline_datadog.evaluate.message_handles import Handle, handles
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.evaluate.scopes import read_rule_scope
 from sightline_datadog.query import alert_nodes, tree
 from sightline_project.health.mutes import Groups
@@ -26,6 +27,7 @@ _ON_ALERT = {
     **dict.fromkeys(("is_warning", "is_no_data", "is_unknown", "is_renotify", "is_alert_to_warning"), False),
     **dict.fromkeys(("is_recovery", "is_alert_recovery", "is_warning_recovery", "is_no_data_recovery"), False),
 }
+_ON_NO_DATA = {**_ON_ALERT, "is_alert": False, "is_no_data": True}
 _Body = Mapping[str, Any]
 _Decide = Callable[[template.Block], bool | None]
 """Returns whether the condition of a block holds; None if it may."""
@@ -45,6 +47,14 @@ def list_unreachable(body: _Body) -> list[Handle]:
     """Return the handles for the state Alert that are under a condition on tags or the priority which never holds."""
     reached = list_recipients(body)
     return [handle for handle in list_handles(str(body.get("message") or ""), on_alert=True) if handle not in reached]
+
+
+def reports_no_data(body: _Body) -> bool:
+    """Whether a monitor notifies of missing data, and its message does not keep all of its handles from that."""
+    if not notifies_no_data(mapping(body.get("options"))):
+        return False
+    message = str(body.get("message") or "")
+    return not list_handles(message) or bool(_read_handles(message, lambda block: _ON_NO_DATA.get(block.name)))
 
 
 def find_rules(rules: Sequence[_Body], alerts: Groups, body: _Body, transition: str = "is_alert") -> list[_Body]:

@@ -20,11 +20,12 @@ from sightline_core.quantities import count_of
 from sightline_core.typed_values import mapping, pick
 from sightline_datadog.document_fields import monitor_query, options
 from sightline_datadog.documents import Document
-from sightline_datadog.evaluate.monitor_options import longest_window, notifies_no_data, read_retention_s
+from sightline_datadog.evaluate.monitor_options import longest_window, read_retention_s
 from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.monitor_groups import list_states
 from sightline_project.health.findings import ALERTING, FAILED_REQUEST, RECORD, UNREAD, Cause, Finding, Health
 from sightline_project.health.reader import DAY_S, HOUR_S, RETENTION
+from sightline_project.health.recipients import reports_no_data
 
 FIELDS = ("overall_state", "overall_state_modified", "state", "created", "modified")
 LONG_NO_DATA_S = 8 * DAY_S
@@ -33,6 +34,7 @@ LONG_FOR_AGENT_S = 3 * DAY_S
 """Longer than a weekend. The Agent reports checks and processes several times a minute."""
 _AGENT_TYPES = frozenset({"service check", "process alert"})
 _NO_DATA = "No Data"
+_WITH_VALUE = frozenset({"OK", "Warn", "Alert"})
 _OF_DATA = frozenset({"data", "logs"})
 _NOT_READ = frozenset({"type", "query", UNREAD})
 _SETTLED_BY_LIFE = frozenset({*_NOT_READ, "delay", "full window"})
@@ -58,7 +60,7 @@ def read_time(value: object) -> int:
 
 def list_last_triggers(monitor: Mapping[str, Any]) -> list[int]:
     """Return when each group of a monitor last passed a threshold, in Unix seconds."""
-    groups = mapping(pick(monitor, "state", "groups")).values()
+    groups = _get_groups(monitor).values()
     return [at for group in groups if (at := group.get("last_triggered_ts")) and at != group.get("last_nodata_ts")]
 
 
@@ -92,19 +94,21 @@ class Record:
         if "overall_state" not in body:
             return cls(monitor, now)
         states = list(list_states(body))
+        groups = _get_groups(body)
         changed = read_time(body.get("overall_state_modified"))
         triggered = max(list_last_triggers(body), default=0)
-        alerts = [state for state in states if state.firing or state.status == "Warn"]
+        alerting = {"Alert", "Warn", _NO_DATA} if reports_no_data(body) else {"Alert", "Warn"}
+        alerts = [state for state in states if state.status in alerting]
         is_blind = all(state.status == _NO_DATA for state in states)
         is_for_low_values = getattr(monitor_query(monitor), "comparator", ">") in {"<", "<=", "=="}
-        has_groups = any(name != "*" or group.get("last_nodata_ts") for name, group in _get_groups(body).items())
+        has_groups = any(name != "*" or group.get("last_nodata_ts") for name, group in groups.items())
         return cls(
             monitor,
             now,
             modified=read_time(body.get("modified")),
             triggered=triggered,
             no_data_since=max(changed or read_time(body.get("created")), triggered) if is_blind else 0,
-            living_groups=sum(state.group != "*" and state.status in {"OK", "Warn", "Alert"} for state in states),
+            living_groups=sum(name != "*" and group.get("status") in _WITH_VALUE for name, group in groups.items()),
             is_alerting=bool(alerts),
             alerting_since=min((state.fired_at or changed for state in alerts), default=0),
             alerts_on_silence=is_for_low_values or any(state.status == _NO_DATA for state in alerts),
@@ -204,7 +208,7 @@ def _explain_no_data(record: Record, seen_at: int, *, is_rare: bool) -> Finding:
         evidence += f", although its data arrives; the newest point is {format_elapsed(record.now - seen_at)} old"
         fix = _UNSEEN_POINTS_FIX
         cause = Cause("stay in No Data although the data arrives")
-    if notifies_no_data(options(record.monitor)):
+    if reports_no_data(record.monitor.body):
         return Finding(Health.NOT_CHECKED, RECORD, f"{evidence}; it notifies of that", fix)
     if is_rare:
         return Finding(Health.NOT_CHECKED, RECORD, f"{evidence}; that may be normal for what it counts")

@@ -131,7 +131,7 @@ class _Silence:
         if tags and not self._counts_failures and (fix := self._explain_missing_key(tags)):
             return self._accuse("the metric arrives without that tag", fix, self._name_loss(metrics, tags))
         if tag := self._find_vanished_tag():
-            fix = explain_tags(self._query, tags) if tags else _RESTORE
+            fix = self._explain_tags(tags) if tags else _RESTORE
             return self._accuse(
                 f"no metric has had the tag {tag} for a month", fix, f"filter by `{tag}`, which sends no metrics"
             )
@@ -300,6 +300,14 @@ class _Silence:
             return f"{_RESTORE}; the nearest name is `{nearest[0]}`" if nearest else _RESTORE
         if missing := explain_groups(self._query, tags):
             return f"the metric has no tag `{missing[0]}` to group by; {missing[1]}"
+        return self._explain_tags(tags)
+
+    def _explain_tags(self, tags: list[str]) -> str:
+        """A value that has had data is no typo. Its sibling, such as `env:preprod`, would only hide the loss."""
+        for tag in self._list_missing_tags(tags)[:1] if self._seconds else ():
+            has_siblings = any(known.partition(":")[0] == tag.partition(":")[0] for known in tags)
+            if has_siblings and not find_respelling(tag, tags):
+                return f"the metric no longer has `{tag}`; {_RESTORE}"
         return explain_tags(self._query, tags)
 
     def _describe(self) -> str:
@@ -324,7 +332,7 @@ class _Silence:
         name = self._query.metric
         prefixes = (name[: dot.end()] for dot in re.finditer(r"\.", name))
         gone = next((prefix for prefix in prefixes if not any(other.startswith(prefix) for other in metrics)), "")
-        return f"read `{f'{gone}*' if gone else name}`, which does not arrive"
+        return f"read metrics of `{gone}*`, none of which arrives" if gone else f"read `{name}`, which does not arrive"
 
     def _accuse(self, evidence: str, fix: str, cause: str, at: int = 0) -> Finding:
         finding = self._doubt(evidence)
