@@ -85,6 +85,7 @@ ELSEWHERE = {
     "vault snapshot drill --report": "needs a server; `atomic_files` writes it",
 }
 READ = {
+    "--baseline",
     "--backtest", "--ca-file", "--certificate", "--declared", "--file", "--incidents", "--key", "--login-token",
     "--from", "--hash-key", "--policy", "--program", "--public-key", "--token-file",
     "--bundle", "--config", "--predicate", "--root", "--signing-config", "--trusted-root",

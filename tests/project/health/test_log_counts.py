@@ -8,7 +8,7 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.search.conditions import read_search
 from sightline_project.audit.text import list_causes
-from tests.project.audit.test_states import HOUR, MONITOR, audit
+from tests.project.audit.test_states import HOUR, MONITOR, audit, triggered
 from tests.project.doctor.builders import NOW
 
 AGGREGATE = "POST /api/v2/logs/analytics/aggregate"
@@ -16,7 +16,7 @@ SERIES = [{"time": format_timestamp(NOW - HOUR * age), "value": 1} for age in ra
 LOGS = [{"service": f"s{number}", "env": "prod", "message": f"order {number} placed"} for number in range(100)]
 
 
-def run(searches, index=lambda _number: "*", **fields):
+def run(searches, index=lambda _number: "*", threshold="> 9", **fields):
     """Return the report on a monitor for each search, and the number of aggregations."""
     sent = []
 
@@ -32,7 +32,9 @@ def run(searches, index=lambda _number: "*", **fields):
         warnings = [{"code": "unknown_index", "detail": f"indexes: {', '.join(unknown)}"}] * bool(unknown)
         return {"data": {"buckets": buckets}, "meta": {"warnings": warnings}}
 
-    queries = [f'logs("{text}").index("{index(n)}").rollup("count").last("5m") > 9' for n, text in enumerate(searches)]
+    queries = [
+        f'logs("{text}").index("{index(n)}").rollup("count").last("5m") {threshold}' for n, text in enumerate(searches)
+    ]
     monitors = [MONITOR | fields | {"id": n, "type": "log alert", "query": query} for n, query in enumerate(queries)]
     report = audit({}, {"GET /api/v1/monitor": monitors, AGGREGATE: aggregate})
     assert report.is_complete
@@ -64,6 +66,12 @@ def test_a_renamed_environment_is_one_cause():
     (group,) = list_causes(report)["Causes"]
     assert group.describe() == "40 monitors search `env:production`, which is sent as `env:prod`"
     assert requests == 3
+
+
+def test_a_monitor_that_has_alerted_on_its_silence_for_longer_than_logs_are_kept_works():
+    report, _ = run(["service:backup"], threshold="< 1", **triggered(240 * HOUR, "Alert"))
+    assert list_verdicts(report) == ["no fault found"]
+    assert "it has alerted for 10 days; no stored log" in report.entries[0].findings[0].evidence
 
 
 def test_a_refused_search_hides_no_other():

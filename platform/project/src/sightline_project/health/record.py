@@ -23,6 +23,8 @@ from sightline_datadog.documents import Document
 from sightline_datadog.evaluate.monitor_options import longest_window, read_retention_s
 from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.monitor_groups import list_states
+from sightline_datadog.query.alert_nodes import SearchAlert
+from sightline_datadog.query.tree import call_arguments
 from sightline_project.health.findings import ALERTING, FAILED_REQUEST, RECORD, UNREAD, Cause, Finding, Health
 from sightline_project.health.reader import DAY_S, HOUR_S, RETENTION
 from sightline_project.health.recipients import reports_no_data
@@ -186,9 +188,11 @@ def refute(finding: Finding, record: Record) -> Finding:
 
 
 def _reports_silence(record: Record, began: int) -> bool:
-    """Whether the alert came with the silence. An older one has only kept its last state."""
+    """Whether the alert came with the silence. An older one has only kept its last state, which a count never does."""
+    alert = monitor_query(record.monitor)
+    is_count = isinstance(alert, SearchAlert) and call_arguments(alert.calls, "rollup")[:1] == ["count"]
     came_after = record.alerting_since >= began - RETENTION.step_s
-    return record.alerts_on_silence and came_after and not record.is_without_groups
+    return record.alerts_on_silence and (is_count or came_after) and not record.is_without_groups
 
 
 def _settle(finding: Finding, life: str) -> Finding:
