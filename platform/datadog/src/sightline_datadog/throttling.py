@@ -9,7 +9,9 @@ from dataclasses import dataclass, field
 
 from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import BROKEN, asked_wait
+from sightline_datadog.documents import Kind
 from sightline_datadog.settings import Target
+from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.transport import ClientTransport, find_route
 from sightline_datadog.transport_protocol import Answer
 
@@ -17,7 +19,7 @@ MAX_WAIT_S = 360
 """As long as the retries wait for a limit that others have used up."""
 MAX_FAILURES = 3
 _SHARES = 3
-_MONITORS_PATH = "/api/v1/monitor"
+_MONITORS_PATH = ENDPOINTS[Kind.MONITOR].page(0).path
 
 
 @dataclass(slots=True)
@@ -72,7 +74,7 @@ class ThrottledTransport(ClientTransport):
 
     def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
         """Send a request, unless it is known to fail. Once the server has answered, its silence is status 503."""
-        # Their list makes up for a failure by a smaller page, or else ends the read.
+        # The list of monitors makes up for a failure by a smaller page, or else ends the read.
         if path == _MONITORS_PATH:
             return super().request(method, path, query=query, body=body)
         route = find_route(method, path)
