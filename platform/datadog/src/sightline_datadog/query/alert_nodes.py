@@ -23,7 +23,8 @@ class SearchAlert:
     at: At = field(default=(0, 0), compare=False)
     quote: str = field(default='"', compare=False, repr=False)
     written: str = field(default="", compare=False, repr=False)
-    doubles_backslashes: bool = field(default=False, compare=False, repr=False)
+    escapes: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """How each backslash and quote of the search was written in the string."""
 
 
 @dataclass(frozen=True, slots=True)

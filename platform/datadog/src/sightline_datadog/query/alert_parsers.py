@@ -10,7 +10,7 @@ from sightline_datadog.query.boolean import Dialect, add_brackets, negate, parse
 from sightline_datadog.query.metric import parse_calls, parse_expression
 from sightline_datadog.query.problems import BAD_WINDOW
 from sightline_datadog.query.scanner import Scanner
-from sightline_datadog.query.search import parse_quoted_search
+from sightline_datadog.query.search import list_escapes, parse_quoted_search
 from sightline_datadog.query.tree import Comparator
 
 SOURCES = {
@@ -59,7 +59,7 @@ def parse_search_alert(scanner: Scanner, monitor_type: str) -> alert_nodes.Searc
         )
     quoted = scanner.match(_TEXT) or scanner.fail("expected a quoted string")
     inner = Scanner(scanner.text[: quoted.end() - 1], quoted.start() + 1, variables=True)
-    where = None if source == "formula" else parse_quoted_search(inner, quoted.group()[0])
+    where = None if source == "formula" else parse_quoted_search(inner)
     expression = _parse_formula(inner) if source == "formula" else None
     scanner.expect(")", "to close the search")
     calls = _parse_methods(scanner)
@@ -69,7 +69,7 @@ def parse_search_alert(scanner: Scanner, monitor_type: str) -> alert_nodes.Searc
     at, quote = (0, len(scanner.text)), quoted.group()[0]
     if expression is not None:
         return alert_nodes.FormulaAlert(expression, calls, comparator, threshold, at, quote, written)
-    spelling = (quote, written, "\\\\" in quoted.group())
+    spelling = (quote, written, list_escapes(quoted.group()[1:-1]))
     return alert_nodes.SearchAlert(source, where or tree.All(()), calls, comparator, threshold, at, *spelling)
 
 

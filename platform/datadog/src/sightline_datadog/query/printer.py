@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import re
-
 from sightline_core import durations
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.monitor import format_duration, parse_duration, window_seconds
+from sightline_datadog.query.search import escape_search
 
 MAX_WINDOW_IN_HOURS_S = 168 * 3600
 _PRECEDENCE = {"+": 1, "-": 1, "*": 2, "/": 2}
@@ -24,7 +23,7 @@ def canonical(node: tree.Expression | alert_nodes.AnyMonitorQuery) -> str:
             return f"{head}({node.quote}{node.slo_id}{node.quote}){_windows(node)} {_compared(node)}"
         case alert_nodes.SearchAlert() | alert_nodes.FormulaAlert():
             if isinstance(node, alert_nodes.SearchAlert):
-                head, inner = node.source, _escape_search(node)
+                head, inner = node.source, escape_search(search_text(node.where), node.escapes)
             else:
                 head, inner = "formula", _expression(node.expression, 0)
             return f"{head}({node.quote}{inner}{node.quote}){_calls(node.calls)} {_compared(node)}"
@@ -128,12 +127,6 @@ def _filter_text(where: tree.All) -> str:
 def search_text(node: tree.Filter) -> str:
     """Return a search or a condition as text."""
     return "" if isinstance(node, tree.All) and not node.parts else _filter(node, 0)
-
-
-def _escape_search(alert: alert_nodes.SearchAlert) -> str:
-    """Return the search for the inside of a monitor's string. Before other signs, a single backslash will do."""
-    backslash = r"\\" if alert.doubles_backslashes else rf"\\(?=[\\\"{alert.quote}]|\Z)"
-    return re.sub(f"{backslash}|{alert.quote}", r"\\\g<0>", search_text(alert.where))
 
 
 def _filter(node: tree.Filter, precedence: int) -> str:

@@ -8,6 +8,7 @@ https://docs.datadoghq.com/logs/explorer/search_syntax/
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 
 from sightline_datadog.query import tree
@@ -18,6 +19,8 @@ from sightline_datadog.query.scanner import Scanner
 
 PHRASE = r"\"(?:[^\"\\]|\\.)*\""
 _TERM = re.compile(rf"(?:{PHRASE}|\\.|\[[^\]\[()]*\]|\{{[^}}{{()]*\}}|[^\s()\"])+", re.DOTALL)
+_SPECIAL = r"""[\\"']"""
+_ESCAPE = re.compile(rf"\\({_SPECIAL})")
 _SIGN = re.compile(r"NOT\b|[-!](?![-!\s]|$)")
 _OPERATOR = re.compile(r"(?:AND|OR)(?![^\s()])")
 
@@ -32,20 +35,32 @@ def parse_search(scanner: Scanner) -> tree.Filter:
     return search
 
 
-def parse_quoted_search(scanner: Scanner, quote: str) -> tree.Filter:
+def parse_quoted_search(scanner: Scanner) -> tree.Filter:
     """Parse the inside of a string in a monitor's query, which ends with the scanner's text.
 
     A problem has its position in that text. The terms after an escape have theirs in the text without escapes.
     """
     start = scanner.position
-    escape = re.compile(rf"\\([\\\"{quote}])")
     try:
-        return parse_search(Scanner(scanner.text[:start] + escape.sub(r"\1", scanner.text[start:]), start))
+        return parse_search(Scanner(scanner.text[:start] + _ESCAPE.sub(r"\1", scanner.text[start:]), start))
     except QuerySyntaxError as error:
-        removed = {match.start() for match in escape.finditer(scanner.text, start)}
+        removed = {match.start() for match in _ESCAPE.finditer(scanner.text, start)}
         kept = [position for position in range(len(scanner.text) + 1) if position not in removed]
         problem = error.problem
         raise QuerySyntaxError(replace(problem, start=kept[problem.start], end=kept[problem.end])) from None
+
+
+def list_escapes(written: str) -> tuple[str, ...]:
+    """Return how each backslash and quote of a search is written inside a monitor's string."""
+    return tuple(re.findall(rf"\\?{_SPECIAL}", written))
+
+
+def escape_search(text: str, escapes: Sequence[str]) -> str:
+    """Return a search for the inside of a monitor's string; with the escapes that it had, if they still fit."""
+    signs = re.findall(_SPECIAL, text)
+    fits = signs == [escape[-1] for escape in escapes]
+    spellings = iter(escapes if fits else [f"\\{sign}" for sign in signs])
+    return re.sub(_SPECIAL, lambda _match: next(spellings), text)
 
 
 def _parse_operand(scanner: Scanner) -> tree.Filter:
