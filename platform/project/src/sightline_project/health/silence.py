@@ -315,7 +315,10 @@ class _Silence:
         if not self._seconds:
             return f"{text} has had no data in 15 months"
         if self._past.age_s < 2 * DAY_S:
-            return f"{text} has had no data for about {format_elapsed(self._past.age_s)}"
+            # The past is by the hour, so its age can be an hour too high.
+            day = self._reader.read(to_probe(self._query), DAY)
+            age_s = day.age_s if day.points else self._past.age_s
+            return f"{text} has had no data for about {format_elapsed(age_s)}"
         return f"{text} has had no data since {format_date(self._seconds[-1])}"
 
     def _name_loss(self, metrics: KnownNames, tags: list[str]) -> str:
