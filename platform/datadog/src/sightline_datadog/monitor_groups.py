@@ -16,7 +16,7 @@ from sightline_datadog.names import normalize_tag
 
 UNKNOWN = "Unknown"
 """The status of a group that could not be evaluated, or whose status the answer lacks."""
-_WITH_DATA = frozenset({"OK", "Warn", "Alert"})
+WITH_DATA = frozenset({"OK", "Warn", "Alert"})
 _PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
 
 
@@ -41,7 +41,7 @@ class GroupState:
     @property
     def is_blind(self) -> bool:
         """Whether it is quiet only because it has no data, or was not evaluated."""
-        return not self.firing and self.status not in _WITH_DATA
+        return not self.firing and self.status not in WITH_DATA
 
     @property
     def title(self) -> str:

@@ -116,8 +116,8 @@ def _explain_absence(monitor: Document, organisation: Organisation) -> Finding:
     fix = "add a handle for the state Alert, or a notification rule"
     names = ", ".join(dict.fromkeys(handle.text for handle in list_handles(message)))
     alerts = Groups.of(monitor, {})
-    reports_no_data = (names and "is_no_data" in message) or find_rules(organisation.rules, alerts, body, "is_no_data")
-    if reports_no_data and notifies_no_data(options(monitor)):
+    routes_no_data = (names and "is_no_data" in message) or find_rules(organisation.rules, alerts, body, "is_no_data")
+    if routes_no_data and notifies_no_data(options(monitor)):
         return Finding(Health.NOT_CHECKED, "handle", "it notifies of missing data only, which may be intended", fix)
     evidence = "it has no handle, and no notification rule matches it"
     tags = body.get("tags") or ()

@@ -46,7 +46,7 @@ _FORMATS = {".html": "html", ".json": "json", ".md": "markdown", ".txt": "text"}
 @click.option(
     "--baseline",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="An earlier JSON report. Only faults that it does not have fail the run.",
+    help="Fail only for faults that are not in this earlier JSON report.",
 )
 @click.option("--format", "form", type=click.Choice(sorted(_FORMATS.values())), help="What to print. Default: text.")
 @click.option("--json", "as_json", is_flag=True, help="Same as --format json.")

@@ -34,7 +34,7 @@ def to_error(failure: Failed | Partial[Any], what: str, scope: str) -> UnreadErr
     # With status 200, Datadog reports a query that ran out of time in the same way as an invalid one.
     blames_query = failure.refused and (not failure.answer.ok or _LASTING.search(failure.reason))
     if blames_query and not _PASSING.search(failure.reason):
-        return RefusedError(f"Datadog refuses to read its {what}: {failure.describe(scope)}")
+        return RefusedError(f"Datadog rejected the query for {what}: {failure.describe(scope)}")
     return UnreadError(f"cannot read {what}: {failure.describe(scope)}")
 
 

@@ -11,7 +11,7 @@ from sightline_datadog.evaluate.pointwise_formulas import fills
 from sightline_datadog.evaluate.windows import Window
 from sightline_datadog.query import tree
 from sightline_project.health.findings import Finding, Health
-from sightline_project.health.rarity import alerts_on_any, counts_failures
+from sightline_project.health.rarity import alerts_on_any, counts_failures, waits_for_more
 from sightline_project.health.reader import DAY, HOUR_S, MONTH, History, Reader
 from sightline_project.health.silence import to_probe
 
@@ -74,7 +74,7 @@ def _fills_in_outage(query: tree.MetricQuery, alert: tree.MetricAlert, history: 
     # Zeros come from a clock, which an outage does not speed up.
     if not all(history.points.values()):
         return False
-    waits_for_surge = (query.has("as_count") or alerts_on_any(alert)) and alert.comparator in {">", ">="}
+    waits_for_surge = (query.has("as_count") or alerts_on_any(alert)) and waits_for_more(alert)
     return counts_failures(query) or (waits_for_surge and not _has_fixed_interval(history))
 
 

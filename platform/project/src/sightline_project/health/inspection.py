@@ -25,7 +25,7 @@ from sightline_project.health.findings import UNREAD, Finding, Health, report_un
 from sightline_project.health.full_windows import check_full_window
 from sightline_project.health.log_counts import AGGREGATIONS_PER_100_MONITORS, OverBudgetError
 from sightline_project.health.log_searches import SearchCheck, list_searches
-from sightline_project.health.rarity import alerts_on_any
+from sightline_project.health.rarity import alerts_on_any, counts_records
 from sightline_project.health.reader import DAY, DAY_S, Reader
 from sightline_project.health.record import read_time
 from sightline_project.health.refusals import check_refusal
@@ -90,7 +90,7 @@ def check_logs(reader: Reader, monitor: Document) -> Iterator[Finding | None]:
     searches = list_searches(alert, options(monitor))
     if not searches:
         raise NotEvaluatedError("it has no search")
-    if isinstance(alert, alert_nodes.SearchAlert) and tree.call_arguments(alert.calls, "rollup")[:1] == ["count"]:
+    if isinstance(alert, alert_nodes.SearchAlert) and counts_records(alert):
         yield _check_threshold(ranges.COUNT, alert, options(monitor))
     findings = [SearchCheck(reader, search).run() for search in searches]
     for finding in filter(None, findings):

@@ -29,6 +29,11 @@ def alerts_on_any(alert: tree.MetricAlert) -> bool:
     return _is_lowest(alert) and len(tree.queries(alert.expression)) == 1 and not alert.other
 
 
+def counts_records(alert: alert_nodes.AnyMonitorQuery | None) -> bool:
+    """Whether it compares the number of a search's matches, which is zero without any."""
+    return isinstance(alert, alert_nodes.SearchAlert) and tree.call_arguments(alert.calls, "rollup")[:1] == ["count"]
+
+
 def counts_rare_events(monitor: Document) -> bool:
     """Whether a monitor may have no data for weeks because what it waits for has not happened."""
     alert = monitor_query(monitor)
@@ -42,18 +47,18 @@ def counts_rare_events(monitor: Document) -> bool:
         variables = pick_list(options(monitor), "variables")
         are_counts = all(pick_text(variable, "compute", "aggregation") in _COUNTS for variable in variables)
         has_failures = any(names_failure(pick_text(variable, "search", "query")) for variable in variables)
-        return has_failures or (are_counts and _waits_for_more(alert))
+        return has_failures or (are_counts and waits_for_more(alert))
     return False
 
 
 def _is_rare_query(query: tree.MetricQuery, alert: tree.MetricAlert) -> bool:
     selects_outcome = any(map(names_outcome, list_selected_tags(query.where)))
     is_lone_count = query.has("as_count") and len(tree.queries(alert.expression)) == 1
-    return counts_failures(query) or ((selects_outcome or is_lone_count) and _waits_for_more(alert))
+    return counts_failures(query) or ((selects_outcome or is_lone_count) and waits_for_more(alert))
 
 
 def _is_rare_search(alert: alert_nodes.SearchAlert) -> bool:
-    if not _waits_for_more(alert):
+    if not waits_for_more(alert):
         return False
     if alert.source == "processes":
         return _is_lowest(alert)
@@ -64,7 +69,8 @@ def _is_rare_search(alert: alert_nodes.SearchAlert) -> bool:
     return any(map(names_failure, [*measure, *(search_text(term) for term in conditions if not term.negated)]))
 
 
-def _waits_for_more(alert: tree.MetricAlert | alert_nodes.SearchAlert | alert_nodes.FormulaAlert) -> bool:
+def waits_for_more(alert: tree.MetricAlert | alert_nodes.SearchAlert | alert_nodes.FormulaAlert) -> bool:
+    """Whether it alerts above its threshold."""
     return alert.comparator in {">", ">="}
 
 

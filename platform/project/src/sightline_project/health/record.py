@@ -22,10 +22,9 @@ from sightline_datadog.document_fields import monitor_query, options
 from sightline_datadog.documents import Document
 from sightline_datadog.evaluate.monitor_options import longest_window, read_retention_s
 from sightline_datadog.evaluate.windows import read_delay_s
-from sightline_datadog.monitor_groups import list_states
-from sightline_datadog.query.alert_nodes import SearchAlert
-from sightline_datadog.query.tree import call_arguments
+from sightline_datadog.monitor_groups import WITH_DATA, list_states
 from sightline_project.health.findings import ALERTING, FAILED_REQUEST, RECORD, UNREAD, Cause, Finding, Health
+from sightline_project.health.rarity import counts_records
 from sightline_project.health.reader import DAY_S, HOUR_S, RETENTION
 from sightline_project.health.recipients import reports_no_data
 
@@ -36,7 +35,6 @@ LONG_FOR_AGENT_S = 3 * DAY_S
 """Longer than a weekend. The Agent reports checks and processes several times a minute."""
 _AGENT_TYPES = frozenset({"service check", "process alert"})
 _NO_DATA = "No Data"
-_WITH_VALUE = frozenset({"OK", "Warn", "Alert"})
 _OF_DATA = frozenset({"data", "logs"})
 _NOT_READ = frozenset({"type", "query", UNREAD})
 _SETTLED_BY_LIFE = frozenset({*_NOT_READ, "delay", "full window"})
@@ -110,7 +108,7 @@ class Record:
             modified=read_time(body.get("modified")),
             triggered=triggered,
             no_data_since=max(changed or read_time(body.get("created")), triggered) if is_blind else 0,
-            living_groups=sum(name != "*" and group.get("status") in _WITH_VALUE for name, group in groups.items()),
+            living_groups=sum(name != "*" and group.get("status") in WITH_DATA for name, group in groups.items()),
             is_alerting=bool(alerts),
             alerting_since=min((state.fired_at or changed for state in alerts), default=0),
             alerts_on_silence=is_for_low_values or any(state.status == _NO_DATA for state in alerts),
@@ -189,8 +187,7 @@ def refute(finding: Finding, record: Record) -> Finding:
 
 def _reports_silence(record: Record, began: int) -> bool:
     """Whether the alert came with the silence. An older one has only kept its last state, which a count never does."""
-    alert = monitor_query(record.monitor)
-    is_count = isinstance(alert, SearchAlert) and call_arguments(alert.calls, "rollup")[:1] == ["count"]
+    is_count = counts_records(monitor_query(record.monitor))
     came_after = record.alerting_since >= began - RETENTION.step_s
     return record.alerts_on_silence and (is_count or came_after) and not record.is_without_groups
 
