@@ -1,7 +1,7 @@
 """What to look at or undo first."""
 
-from sightline_investigation.actions import add_action
-from sightline_investigation.model import Cause, Change, ChangeEvent, TagValue
+from sightline_investigation.actions import add_action, has_healthy_instance
+from sightline_investigation.model import Cause, Change, ChangeEvent, ExampleSpan, TagValue
 from tests.support.tables import table
 
 FLAG = ChangeEvent("flag", 0, "jobs", "f")
@@ -11,12 +11,26 @@ def tagged(*keys, service="x"):
     return {"tags": tuple(TagValue(key, "7", 1, 0, service) for key in keys)}
 
 
+def failing(error, kind="database"):
+    return {"kind": kind, "trace": ExampleSpan("1", "1", "web", "SELECT", 0, 1, error)}
+
+
 @table(
     "signals, fields, start",
     {
         "a new client": (["no_answer"], {"kind": "database", "client": "jobs"}, "Look at what jobs runs on x"),
         "a silent database": (["no_answer"], {"kind": "database"}, "Check whether x is up, and accepts"),
         "a slow one": (["latency", "no_answer"], {"kind": "database"}, "Check the locks"),
+        "it refuses": (["errors"], failing("dial tcp: connect: connection refused"), "Check whether x is up"),
+        "it shuts down": (["errors"], failing("FATAL: the database system is shutting down"), "Check whether x is up"),
+        "it times out": (["no_answer"], failing("read tcp: i/o timeout"), "Check whether x is blocked"),
+        "its users leave": (["errors"], failing("context canceled"), "Check whether x is blocked"),
+        "it is read-only": (["errors"], failing("cannot execute INSERT in a read-only transaction"), "Read the error"),
+        "a dead cache": (["errors"], failing("ECONNREFUSED", "cache"), "Check whether x is up"),
+        "a slow cache": (["latency"], {"kind": "cache"}, "Check the load and the slow commands"),
+        "a cold cache": (["calls"], {"kind": "cache"}, "Check whether x has restarted"),
+        "a frozen service": (["no_answer"], failing("deadline exceeded", "service"), "Check whether x is running, or"),
+        "a restart": (["errors"], {"trigger": ChangeEvent("restart", 0, "x")}, "Check why all instances of x"),
         "a silent provider": (["no_answer"], {"kind": "external"}, "Check the status of x"),
         "a node": (["errors"], {"kind": "node"}, "Drain the node x."),
         "perhaps a node": (
@@ -46,3 +60,18 @@ def tagged(*keys, service="x"):
 def test_the_action_follows_from_the_kind_the_tags_and_the_changes(signals, fields, start):
     changes = tuple(Change("x", signal, signal, 0, 1, "ratio", 5) for signal in signals)
     assert add_action(Cause("x", "Title", 5, changes, **{"confidence": "likely"} | fields)).action.startswith(start)
+
+
+@table(
+    "instances, expected",
+    {
+        "one is healthy": ([(50, 50), (50, 0)], True),
+        "it is alone": ([(50, 20)], False),
+        "the other has too few requests": ([(50, 50), (4, 0)], False),
+        "the other fails too": ([(50, 50), (50, 6)], False),
+        "both fail a little": ([(100, 8), (100, 2)], False),
+        "the fault has ended": ([(50, 0), (50, 0)], False),
+    },
+)
+def test_whether_a_healthy_instance_remains(instances, expected):
+    assert has_healthy_instance(instances) == expected

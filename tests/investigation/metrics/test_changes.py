@@ -58,7 +58,8 @@ REFUSES = serves("web", hits=(0, 50), status="404")
         ),
         "4xx ranks last": ([WEB, REFUSES], 1, ["web errors 1"]),
         "and may come from a callee": (
-            [WEB, REFUSES, calls("web", "db", failing=50), calls("web", "cache")], 1, ["web errors 1 from db"]
+            [WEB, REFUSES, calls("web", "db", failing=50), calls("web", "cache")],
+            1, ["web errors 1 from db", "db errors 1"],
         ),
     },
 )  # fmt: skip
@@ -161,8 +162,9 @@ def test_a_service_gets_its_tags_its_chart_and_its_action():
     "signal, first, second, expected",
     {
         "the failures of one": ("errors", {}, {"failing": 50}, [("b", 1, 1 / 3)]),
-        "30 points apart": ("errors", {"failing": 34}, {"failing": 66}, [("b", 0.66, 0.34)]),
-        "closer": ("errors", {"failing": 36}, {"failing": 64}, []),
+        "the other fails a little": ("errors", {"failing": 10}, {"failing": 90}, [("b", 0.9, 0.1)]),
+        "it is not healthy either": ("errors", {"failing": 34}, {"failing": 66}, []),
+        "it has gone": ("errors", {"hits": [100] * 15 + [0] * 5}, {"failing": 50}, []),
         "all fail": ("errors", {"failing": 100}, {"failing": 100}, []),
         "one is slower": ("latency", {}, {"ms": (20, 30)}, [("b", 1, 0)]),
         "one was always slow": ("latency", {}, {"ms": 900}, []),

@@ -301,3 +301,31 @@ def test_the_excess_of_a_service_is_that_of_its_resources(whole, resources, clea
     parts = [serves("web", resource=name, **levels) for name, levels in resources.items()]
     rise = measure_rise(serves("web", **whole), parts, "latency", SPLIT, 1)
     assert (rise.series.value, rise.excess) == (clearest, pytest.approx(excess))
+
+
+def refuses(service, share):
+    return serves(service, hits=(0, share), status="401")
+
+
+@table(
+    COLUMNS,
+    {
+        "a callee misses a few calls, as when users hang up": (
+            {"failing": 3}, [calls("web", "bank", failing=3), serves("bank", hits=(100, 97))], "bank no_answer?"
+        ),
+        "it answers with 500, and its spans lack the status": (
+            FAILS, [calls("web", "bank", **FAILS), calls("web", "bank", hits=(0, 20), status="500"), BANK],
+            "bank errors?",
+        ),
+        "a 4xx that is passed on explains no failure": (
+            FAILS, [calls("web", "bank", failing=50), BANK, refuses("bank", 50), refuses("web", 50),
+                    calls("web", "db", **FAILS)],
+            "db errors",
+        ),
+        "a callee hides its failed calls as 4xx": (
+            FAILS, [calls("web", "bank", **FAILS), BANK, refuses("bank", 20), calls("bank", "db", **FAILS)], "db errors"
+        ),
+    },
+)  # fmt: skip
+def test_what_statuses_add(web, others, expected):
+    assert summarize(divide(web, others)) == expected

@@ -17,7 +17,7 @@ Unit = Literal["ratio", "ms", "per_second", "per_request", "cores", "bytes"]
 Measure = Literal["errors", "latency"]
 Kind = Literal["service", "database", "cache", "queue", "external", "node", "zone", "tenant"]
 Verdict = Literal["cause", "unchanged", "unknown"]
-ChangeKind = Literal["release", "flag", "configuration", "kubernetes", "traffic"]
+ChangeKind = Literal["release", "flag", "configuration", "kubernetes", "traffic", "restart"]
 
 MAX_TIME_MS = time_options.MAX_TIME_MS
 """The latest time that a question may name."""
@@ -51,10 +51,12 @@ class Event:
 class ChangeEvent:
     """Something that was done to the system. A `Change`, in contrast, is a measurement.
 
+    In a `restart`, all instances of a service were replaced, and no other change says why. A crash looks the same.
+
     Attributes:
         at: when it began to take effect.
         service: the one that it was done to; empty if that is not known. A change of several is listed for each.
-        name: of the flag, the setting or the Kubernetes object; empty for a release and for traffic.
+        name: of the flag, the setting or the Kubernetes object; empty for the other kinds.
         value: the new version, variant or rate, if it is known. `previous` is the one before.
         link: to its commit, pipeline or page. It is an HTTP URL from outside, or empty.
         finished_at: when a rollout ended.
@@ -273,12 +275,20 @@ class Symptom:
 
 @dataclass(frozen=True, slots=True)
 class Requests:
-    """The requests of a service in a time range. `latency_ms` is the mean; None without requests."""
+    """The requests of a service in a time range.
+
+    Attributes:
+        latency_ms: the mean; None without requests.
+        abandoned: those whose client left before they were late. They are no `errors`, and only spans show them.
+        refused: those with status 4xx that are no `errors`.
+    """
 
     count: float
     errors: float
     per_second: float
     latency_ms: float | None
+    abandoned: float = 0
+    refused: float = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,6 +48,13 @@ def list_calls(metrics: Metrics, service: str) -> list[Call]:
     return calls
 
 
+def list_statuses(metrics: Metrics, call: Call) -> list[Series]:
+    """Return the calls by the status that their caller saw."""
+    callees = [callee for caller, callee in metrics.calls if caller == call.caller]
+    statuses = metrics.select(call.caller, INNER, STATUS)
+    return [series for series in statuses if series.peer and _identify(metrics, series.peer, callees) == call.peer]
+
+
 def count_refusals(metrics: Metrics, service: str) -> Series:
     """Return the requests of a service, with those of status 4xx as errors: Datadog does not count them."""
     return _keep_refusals(metrics.requests[service], metrics.select(service, ENTRIES, STATUS))

@@ -35,8 +35,9 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     is_library = owner in metrics.libraries
     direct = [owner, part.series.service, *(metrics.list_callers(owner) if is_library else ())]
     upstream = metrics.find_upstream([*direct, *(call.caller for call in divider.list_clients(owner))])
-    # A service also fails on what its callees answer.
-    callees = [call.peer.name for call in divider.list_calls(owner)] if part.series.role in ENTRIES else []
+    # A service also fails on what its callees answer, whether its own metrics or its caller's show that.
+    has_served = part.series.role in ENTRIES or (part.kind == "service" and part.change.signal == "errors")
+    callees = [call.peer.name for call in divider.list_calls(owner)] if has_served and owner in metrics.requests else []
     trigger = divider.find_trigger(series, measure, *direct, around=[*upstream, *callees])
     onset = locate_shift(metrics, divider.split, series, measure)
     if trigger is None:

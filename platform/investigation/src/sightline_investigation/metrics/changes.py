@@ -39,6 +39,8 @@ def find_degradations(
                 if divider.compare(call.series, "errors").strength >= 1
             )
             found.append(replace(refused, change=replace(refused.change, score=score, suffers_from=tuple(callees))))
+            hidden = (part for part in divider.explain_refusals(service) if part.fraction >= MIN_EXPLAINED)
+            found += [replace(part, change=replace(part.change, score=score)) for part in hidden]
     return found
 
 

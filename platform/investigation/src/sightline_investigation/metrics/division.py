@@ -13,7 +13,7 @@ from functools import cache
 import numpy as np
 
 from sightline_investigation.change_events import list_changed
-from sightline_investigation.metrics.calls import Call, count_refusals, list_calls
+from sightline_investigation.metrics.calls import Call, count_refusals, list_calls, list_statuses
 from sightline_investigation.metrics.seen_changes import locate_shift
 from sightline_investigation.metrics.series import RESOURCE, Metrics, Peer, Series, Split, add_series
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, Shift, compare, compare_counts, find_worst
@@ -107,6 +107,7 @@ class Divider:
         self.list_calls = cache(lambda service: list_calls(metrics, service))
         self.find_rise = cache(self._find_rise)
         self._parts: dict[tuple[str, Measure], list[Part]] = {}
+        self._refusing: set[str] = set()
 
     def divide(self, service: str, measure: Measure) -> list[Part]:
         """Return the parts of the excess of all requests of a service. They add up to 1 at most."""
@@ -152,6 +153,18 @@ class Divider:
         series = count_refusals(self.metrics, service)
         change = describe(service, "errors", "", self.compare(series, "errors"))
         return Part(replace(change, text="requests with status 4xx"), series)
+
+    def explain_refusals(self, service: str) -> list[Part]:
+        """Return the parts of the failed calls that a service hides as 4xx; none if it has too few of them."""
+        refused = self._count_more_refusals(service)
+        claims = [(call, *self._claim(call, "errors", refused)) for call in self._list_distinct_calls(service)]
+        failed = max((amount for _, amount, weight in claims if weight), default=0)
+        if not refused or failed < MIN_EXPLAINED * refused or service in self._refusing:
+            return []
+        self._refusing.add(service)  # services may call each other
+        parts = self.divide_excess(service, "errors", failed)
+        self._refusing.remove(service)
+        return parts
 
     def list_clients(self, name: str) -> list[Call]:
         """Return the calls of all services to a service or dependency, as far as the callers measure them."""
@@ -202,8 +215,15 @@ class Divider:
         amount = shift.excess
         if not call.measured and (rise := self.find_rise(call.peer.name, measure)).shift.strength > shift.strength:
             shift, amount = rise.shift, rise.excess
+        if measure == "errors" and call.peer.kind == "service":
+            # A 4xx that the caller passes on is none of its failures.
+            amount -= min(self._count_more_refusals(call.peer.name), self._count_more_refusals(call.caller))
         amount = min(max(amount, 0), excess)
         return amount, amount * shift.credibility
+
+    def _count_more_refusals(self, service: str) -> float:
+        shift = self.compare(count_refusals(self.metrics, service), "errors")
+        return shift.excess if shift.strength >= 1 else 0
 
     def _follow(self, call: Call, measure: Measure) -> list[Part]:
         """Return the parts of the excess of a call. A callee that a flood has made slow also fails from it."""
@@ -231,7 +251,7 @@ class Divider:
                 # A callee that refuses a new version more often has a reason than a fault.
                 if self._is_callers_change(call, measure):
                     return [replace(self._blame_call(call, measure, call.caller), certain=False)]
-                return [self.blame_refusals(callee)]
+                return self.explain_refusals(callee) or [self.blame_refusals(callee)]
             if self._times_out(callee, gap):
                 return self.divide(callee, "latency")
         return [self._blame_link(call, measure)] if call.measured else self.divide(callee, measure)
@@ -347,10 +367,14 @@ class Divider:
         if call.peer.kind == "service":
             shift = self.compare(call.series, "errors")
             missed = -compare_counts(self.metrics.requests[name].hits, call.series.hits, self.split).excess
-            unanswered = shift.strength >= 1 and missed >= MIN_EXPLAINED * shift.excess
+            is_missed = missed >= MIN_EXPLAINED * shift.excess
+            # Calls that their clients have cancelled look the same, and the callee then serves nearly all others.
+            unanswered = shift.strength >= 1 and is_missed and shift.after > 1 - _NEARLY_ALL
             if released:
                 return replace(self._blame_call(call, measure, call.caller), certain=False)
             signal: Signal = "no_answer" if shift.strength >= 1 else "network"
+            if not is_missed and self._count_more_server_errors(call) >= MIN_EXPLAINED * shift.excess > 0:
+                signal = "errors"  # its own spans lack the status
             part = self._blame_call(call, measure, name)
             return replace(part, change=replace(part.change, signal=signal), certain=unanswered)
         others = [other.series for other in self.list_clients(name) if other.caller != call.caller]
@@ -358,6 +382,11 @@ class Divider:
         if released and not shared:
             return replace(self._blame_call(call, measure, call.caller), certain=False)
         return replace(self._blame_call(call, measure, name), kind=call.peer.kind, certain=shared or not released)
+
+    def _count_more_server_errors(self, call: Call) -> float:
+        statuses = list_statuses(self.metrics, call)
+        failed = sum((series.hits for series in statuses if series.value.startswith("5")), 0 * call.series.hits)
+        return self.compare(replace(call.series, errors=failed), "errors").excess
 
     def _is_from_one_host(self, call: Call, measure: Measure) -> bool:
         """Whether only the calls from one host of the caller got worse."""

@@ -7,6 +7,8 @@ from dataclasses import replace
 
 import numpy as np
 
+from sightline_investigation.actions import has_healthy_instance
+from sightline_investigation.metrics.calls import count_refusals
 from sightline_investigation.metrics.series import RESOURCE, Metrics, Series, Split, Values, divide
 from sightline_investigation.metrics.shifts import compare
 from sightline_investigation.model import Change, Chart, Impact, Requests, TagValue, Unit
@@ -24,7 +26,9 @@ def measure_impact(metrics: Metrics, split: Split, service: str) -> Impact:
         hits, time_ms = series.hits[part], series.time_ms[part]
         total, timed = float(hits.sum()), float(hits[np.isfinite(time_ms)].sum())
         latency = float(np.nansum(time_ms)) / timed if timed else None
-        return Requests(total, float(series.errors[part].sum()), total * 1000 / (len(hits) * metrics.step), latency)
+        rate = total * 1000 / (len(hits) * metrics.step)
+        refused = float(count_refusals(metrics, service).errors[part].sum())
+        return Requests(total, float(series.errors[part].sum()), rate, latency, refused=refused)
 
     return Impact(service, count(split.before), count(split.after), tuple(_draw(metrics, split, series).values()))
 
@@ -50,6 +54,12 @@ def find_tags(metrics: Metrics, split: Split, change: Change) -> Iterator[TagVal
             # Means do not count slow requests: all of a value's requests are taken as slow, or none.
             bad = hits * [_is_slow(series, split, usual_ms) for series in groups.values()]
         good = np.maximum(hits - bad, 0)
+        last = split.after.stop - 1
+        serving = [
+            (count, failed) for count, failed, own in zip(hits, bad, groups.values(), strict=True) if own.hits[last]
+        ]
+        if key == "host" and not has_healthy_instance(serving):
+            continue
         if bad.any() and good.any():
             bad, good = bad / bad.sum(), good / good.sum()
             best = int((bad - good).argmax())

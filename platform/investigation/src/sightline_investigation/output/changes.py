@@ -20,6 +20,8 @@ def name_subject(change: ChangeEvent) -> str:
     owner = f" of {_shorten(change.service)}" if change.service else ""
     if change.kind == "traffic":
         return f"the traffic{owner}"
+    if change.kind == "restart":
+        return f"all instances{owner}"
     if change.kind != "release":
         return f"the {_NOUNS[change.kind]} {_shorten(change.name)}".rstrip() + owner
     if change.value:
@@ -47,6 +49,8 @@ def name_link(change: ChangeEvent) -> str:
 def _name_deed(change: ChangeEvent) -> str:
     if change.kind == "release":
         return "was released"
+    if change.kind == "restart":
+        return "were replaced"
     if change.kind == "traffic":
         return f"rose from {change.previous} to {change.value}"
     if change.value and change.previous:

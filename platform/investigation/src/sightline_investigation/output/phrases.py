@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 if TYPE_CHECKING:
     from sightline_investigation.model import Cause, Impact, Report, Requests, Symptom, TagValue, Unit, Window
@@ -14,6 +14,8 @@ VERDICTS = {
 }
 HEADLINES = {"likely": "Likely cause", "possible": "Possible cause"}
 _MEASURES = {"errors": "failures", "latency": "time"}
+_MIN_RISES = {"refused": 0.1, "abandoned": 0.01}
+"""Of all requests. Scanners and expired sessions bring smaller rises of 4xx."""
 _SCALES: dict[Unit, tuple[tuple[float, str], ...]] = {
     "ratio": ((0.01, " %"),),
     "ms": ((1000, " s"), (1, " ms")),
@@ -59,9 +61,24 @@ def describe_impact(impact: Impact) -> str:
     if not after.count:
         return f"no requests ({rate})"
     parts = [f"failed {format_change(_share_failed(before), after.errors / after.count, 'ratio')}"]
+    for name, outcome in (("4xx", describe_rise(impact, "refused")), ("given up", describe_rise(impact, "abandoned"))):
+        if outcome:
+            parts.append(f"{name} {outcome.replace(' to ', ' → ')}")
     if after.latency_ms is not None:
         parts.append(f"mean {format_change(before.latency_ms if before else None, after.latency_ms, 'ms')}")
     return ", ".join([*parts, rate])
+
+
+def describe_rise(impact: Impact, outcome: Literal["refused", "abandoned"]) -> str:
+    """Return `0 % to 55 %` if the share of an outcome has at least doubled, and is worth a mention; else nothing."""
+    before, after = impact.before, impact.after
+    if before is None or not before.count or not after.count:
+        return ""
+    usual = getattr(before, outcome) / before.count
+    share = getattr(after, outcome) / after.count
+    if share < max(2 * usual, usual + _MIN_RISES[outcome]):
+        return ""
+    return f"{format_value(usual, 'ratio')} to {format_value(share, 'ratio')}"
 
 
 def describe_shares(tag: TagValue) -> str:

@@ -25,7 +25,7 @@ def write_headline(report: Report) -> str:
     headline = f"{phrases.HEADLINES[cause.confidence]}: {flat(cause.title, _MAX_LENGTH)}"
     if cause.trigger is None or cause.trigger.kind == "traffic":
         return headline
-    deed = "the release" if cause.trigger.kind == "release" else "a change"
+    deed = {"release": "the release", "restart": "the replacement"}.get(cause.trigger.kind, "a change")
     return f"{headline}, after {deed} of {name_subject(cause.trigger)}"
 
 
@@ -56,9 +56,20 @@ def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
         yield from _describe_run(run, report.window.end)
         symptoms = tuple(row for row in symptoms if row.measure == "errors" or run.reason == "slowness")
     yield from map(_describe_symptom, symptoms[:_MAX_ITEMS])
-    if not symptoms and not run:
+    unmeasured = [text for row in report.impact[:1] for text in _describe_other_outcomes(row)]
+    yield from unmeasured
+    if not symptoms and not run and not unmeasured:
         yield next(filter(None, map(_describe_drop, report.impact)), "") or _describe_no_symptom(report, alerts)
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
+
+
+def _describe_other_outcomes(impact: Impact) -> Iterator[str]:
+    """Yield the rises of requests that did not succeed, and are no failures."""
+    name = flat(impact.service)
+    if shares := phrases.describe_rise(impact, "refused"):
+        yield f"Answers of {name} with status 4xx rose from {shares}."
+    if shares := phrases.describe_rise(impact, "abandoned"):
+        yield f"Requests of {name} that their clients gave up, though they were not late, rose from {shares}."
 
 
 def _describe_run(run: FailedRun, now: int) -> Iterator[str]:
@@ -135,8 +146,12 @@ def _describe_search(report: Report) -> str:
 def _advise_without_cause(report: Report) -> str:
     if report.failed_run and report.failed_run.step and not report.nearby_changes:
         return "Open the failed run, and try its step by hand."
+    if report.nearby_changes and report.nearby_changes[0].kind == "restart":
+        return f"Check why {name_subject(report.nearby_changes[0])} were replaced, which is the nearest change."
     if report.nearby_changes:
         return f"Check whether {name_subject(report.nearby_changes[0])}, the nearest change, is related."
+    if not report.symptoms and any(phrases.describe_rise(row, "abandoned") for row in report.impact[:1]):
+        return "Check why clients leave early, such as a shorter time-out in an app or a load balancer."
     if report.symptoms:
         return "Open some failed or slow requests, and see where they differ from the others."
     return "Check by hand whether users are affected; what could not be compared is listed under Missing."

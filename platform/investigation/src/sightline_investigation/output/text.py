@@ -78,9 +78,8 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
     yield from _list("Alert", list(alerts), room)
     symptoms = [_fit(symptom.text, _join(phrases.describe_symptom(symptom)), 2 * room) for symptom in report.symptoms]
     yield from _list("Symptom", symptoms, room)
-    yield from _list(
-        "Requests", [_fit(row.service, _join(phrases.describe_impact(row)), room) for row in report.impact], room
-    )
+    figures = {row.service: _join(phrases.describe_impact(row)).replace(",\xa0", ", ") for row in report.impact}
+    yield from _list("Requests", [_fit(service, text, 2 * room) for service, text in figures.items()], room)
     yield from _list("KPI", [flat(describe_loss(loss), 2 * room) for loss in split_losses(report)[1]], room)
 
 

@@ -114,9 +114,11 @@ def write_report(comparison: Comparison, question: Question) -> Report:
     ]
     doubts = [] if causes else [*list_doubts(ranking, question), *_list_doubts(impact, ranking)][:_MAX_IMPACTS]
     missing = [*doubts, *comparison.missing]
+    if any(row.after.abandoned for row in impact[:1]):
+        missing.append(Gap("requests", "those whose clients gave up before they were late do not count as failed"))
     if explanation.elsewhere:
         missing.append(Gap("other services", f"{', '.join(explanation.elsewhere)} changed, outside of these requests"))
-    changes = comparison.attribution.facts.changes
+    changes = [*comparison.attribution.facts.changes, *comparison.restarts]
     onset = periods.onset if causes or doubts else None
     events = [*(event for event in question.events if event.kind == "alert"), *list_events(changes)]
     if onset is not None:
@@ -172,7 +174,11 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     load = comparison.attribution.facts.loads.get(name)
     is_store = kind in {"database", "cache"}
     trigger = cause.trigger if cause.share else _find_trigger(comparison, listed[0].finding)
+    if trigger is None and (trigger := _find_restart(comparison, listed[0].finding)):
+        cause = replace(cause, confidence="possible")
     released = [trigger.service] if trigger and trigger.kind == "release" else []
+    # A place is its own tag, and what does not answer has none.
+    has_tags = kind not in {"node", "zone", "tenant"} and cause.changes[0].signal != "no_answer"
     return add_action(
         replace(
             cause,
@@ -181,9 +187,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
             title=_choose_title(cause, own.values()),
             trace=span or _find_effect(comparison, name) or find_request(sample, name),
             log=find_log(sample, name, list(own.values()), span),
-            tags=find_tags(comparison.source, sample, name, alike, released)
-            if kind not in {"node", "zone", "tenant"}
-            else (),
+            tags=find_tags(comparison.source, sample, name, alike, released) if has_tags else (),
             charts=tuple(chart for item in listed[:_MAX_CHARTS] for chart in chart_finding(comparison, item.finding)),
             statement=find_statement(sample, name, alike) if is_store else "",
             client=load.client if load and is_store else "",
@@ -202,6 +206,14 @@ def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | Non
     service = finding.change.service
     surge = choose_surge(changes, onset, [service]) if finding.change.signal == "traffic" else None
     return surge or choose_trigger(changes, onset, [service])
+
+
+def _find_restart(comparison: Comparison, finding: Finding) -> ChangeEvent | None:
+    """Return the replacement of a cause's instances with which its fault began."""
+    own = [restart for restart in comparison.restarts if restart.service == finding.change.service]
+    if not own:
+        return None
+    return choose_trigger(own, locate_finding(comparison.sample, finding, comparison.periods.window), [own[0].service])
 
 
 def _find_effect(comparison: Comparison, name: str) -> ExampleSpan | None:
@@ -249,6 +261,8 @@ def _list_doubts(impact: Sequence[Impact], ranking: Ranking) -> Iterator[Gap]:
         more_errors = after.errors / after.count > before.errors / before.count
         if more_errors and score_shares(before.errors, before.count, after.errors, after.count) >= MIN_SCORE:
             yield Gap("cause", f"more requests of {service} fail, perhaps because other routes are used")
+        elif after.abandoned - before.abandoned / before.count * after.count >= HIGH_ERROR_RATIO * after.count:
+            yield Gap("cause", f"many clients of {service} leave before their requests are late")
         elif after.errors >= HIGH_ERROR_RATIO * after.count:
             yield Gap("baseline", f"many requests of {service} already fail in it; try an earlier --from")
         elif (after.latency_ms or 0) > _MAX_LATENCY_FACTOR * ((before.latency_ms or 0) + NOISE_MS):

@@ -150,8 +150,9 @@ class _Tracer:
         if not facts.changes or self.kinds.get(owner) in _PLACES:
             return origin
         upstream = find_paths(((callee, caller) for caller, callee in self._calls), [part.service, owner])
-        # A service also fails on what its callees answer.
-        callees = [callee for caller, callee in self._calls if caller == owner and not part.callee]
+        # A service also fails on what its callees answer, whether its own span or its caller's shows that.
+        has_served = not part.callee or origin.finding.change.signal == "errors"
+        callees = [callee for caller, callee in self._calls if caller == owner and has_served]
         direct = [owner, part.service] if part.callee else [owner]
         trigger = facts.find_trigger(part, *direct, around=[*upstream, *callees])
         if trigger is None:

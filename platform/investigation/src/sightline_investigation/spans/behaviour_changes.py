@@ -52,7 +52,7 @@ WITH events AS (
     UNION ALL SELECT 'request', id, 'status', status_code::VARCHAR, end_ns FROM requests
     WHERE status_code >= 300 AND NOT error
     UNION ALL SELECT if(severity = 2 OR $quiet, 'any', 'logged'), request, if(severity = 2, 'error', 'log'),
-        pattern, at_ns FROM logs
+        pattern, at_ns FROM logs WHERE pattern IS NOT NULL
     UNION ALL SELECT 'logged', request, 'empty', unnest(empty_fields), at_ns FROM logs WHERE severity = 0
     UNION ALL SELECT 'logged', request, 'outcome', replace(unnest(outcomes), '"', ''), at_ns FROM logs
     WHERE severity = 0

@@ -32,7 +32,9 @@ def blame_caller(facts: Facts, part: Part) -> Origin | None:
     if failures and failures.impatient:
         title = f"{caller} gives up on {part.callee} sooner than before"
         return facts.give(part, caller, title, certain=failures.outlasted or is_changed)
-    is_wrong = failures and failures.new and (failures.unanswered or is_changed)
+    # A driver that has lost its server runs other steps than before, such as connecting, but at the known address.
+    is_known = any(row.expected for row in facts.connections if (row.service, row.callee) == (caller, part.callee))
+    is_wrong = failures and failures.new and ((failures.unanswered and not is_known) or is_changed)
     if is_wrong or is_in_some_instances(facts, part) or _is_bad_with_all(facts, part):
         return facts.give(part, caller, title)
     if _serves_others(facts, part):

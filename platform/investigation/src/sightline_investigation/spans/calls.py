@@ -55,14 +55,16 @@ STATEMENT = rf"""left(trim(regexp_replace(regexp_replace(regexp_replace(
 """SQL for the `statement` of a `system` without literals and comments. Of a cache's, only the command remains."""
 
 
-def name_callees(spans: str) -> str:
+def name_callees(spans: str, client: str = "service") -> str:
     """Return a query that adds to `spans` what their tags say of the callee.
 
     They need the `target` of `read_targets`, ddtrace's `name` and `type`, and `entered`: whether the parent is
     in another service. The added columns are:
 
     - `system`, and `store_kind`: `database`, `cache` or `queue`; both NULL for other callees;
-    - `address`: without the system's default port, unless the host is `localhost`, which all systems share;
+    - `address`: without the system's default port, unless the host is `localhost`, which all systems share.
+      Drivers omit it without a connection, and in a transaction. It is then the only one that the same `client`, which
+      is a list of columns, has used for that system and database;
     - `peer_name`: a store's address, else `peer.service`, else its system; of others `peer.service`, else the address;
     - `aliased`: ddtrace has made the span of a database the entry of a service such as `postgres`, its default;
     - `connects`: see `CONNECTS`.
@@ -70,23 +72,29 @@ def name_callees(spans: str) -> str:
     ports = f"{list(_DEFAULT_PORTS.values())}"
     systems = f"{list(_DEFAULT_PORTS)}"
     return f"""
-    SELECT *, CASE WHEN target.queue IS NOT NULL OR system IN {_BROKERS} THEN 'queue'
+    SELECT * EXCLUDE (own_address), CASE WHEN target.queue IS NOT NULL OR system IN {_BROKERS} THEN 'queue'
             WHEN system IN {_CACHES} THEN 'cache' WHEN system IS NOT NULL THEN 'database' END AS store_kind,
-        if(port = {ports}[list_position({systems}, system)]
-            AND NOT regexp_matches(target.address, '^(localhost|127[.]|.?::1]?:)'),
-            regexp_replace(target.address, ':[0-9]+$', ''), target.address) AS address,
         (entered AND kind = 'client' AND store_kind <> 'queue') IS true AS aliased,
         CASE WHEN system IS NULL THEN coalesce(target.service, address) WHEN system = 'sqlite' THEN system
             ELSE coalesce(address, target.service, if(aliased, service, system)) END AS peer_name,
         opens OR system IS NOT NULL AND (regexp_full_match(name, '{_STORE_CONNECTION}')
             OR regexp_full_match(resource, '{_STORE_CONNECTION}')) IS true AS connects
+    FROM (SELECT *, coalesce(own_address, CASE WHEN system IS NULL THEN NULL
+            WHEN min(own_address) OVER used = max(own_address) OVER used AND target.database_name IS NULL
+                THEN min(own_address) OVER used
+            WHEN min(own_address) OVER same = max(own_address) OVER same AND target.database_name IS NOT NULL
+                THEN min(own_address) OVER same END) AS address
     FROM (SELECT *, {CONNECTS} AS opens, try_cast(split_part(target.address, ':', -1) AS INTEGER) AS port,
         -- ddtrace has the system of some spans only in their name, such as `postgres.query`. A socket has only a port.
         coalesce(target.queue, target.database, CASE WHEN type IN ('sql', 'db', 'redis', 'cache', 'mongodb')
             THEN split_part(replace(name, 'postgres.', 'postgresql.'), '.', 1)
             WHEN list_contains({systems}, target.service) THEN target.service
-            WHEN opens THEN {systems}[list_position({ports}, port)] END) AS system
-        FROM {spans})"""
+            WHEN opens THEN {systems}[list_position({ports}, port)] END) AS system,
+        if(port = {ports}[list_position({systems}, system)]
+            AND NOT regexp_matches(target.address, '^(localhost|127[.]|.?::1]?:)'),
+            regexp_replace(target.address, ':[0-9]+$', ''), target.address) AS own_address
+        FROM {spans})
+    WINDOW used AS (PARTITION BY {client}, system), same AS (PARTITION BY {client}, system, target.database_name))"""
 
 
 def find_calls(outgoing: str, entries: str) -> str:

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from sightline_investigation.spans.findings import Finding
 
 _POINTS = 40
+_CORRECTED = "FROM spans WHERE entry AND service = $service AND error <> reported LIMIT 1"
 
 
 def chart_requests(comparison: Comparison, service: str) -> tuple[Chart, ...]:
@@ -28,7 +29,13 @@ def chart_requests(comparison: Comparison, service: str) -> tuple[Chart, ...]:
         ("Failed requests", "ratio", "avg(error::INT)"),
         ("Mean duration", "ms", f"avg(duration_ns) / {MS}"),
     ]
-    return tuple(_draw(comparison, comparison.source, table, lines, service=service))
+    charts = list(_draw(comparison, comparison.source, table, lines, service=service))
+    if comparison.sample.rows(_CORRECTED, service=service):
+        # Only the sample is completed.
+        line: tuple[str, Unit, str] = (charts[1].title, "ratio", "weighted_avg(error::INT, weight)")
+        own = "(FROM requests WHERE service = $service)"
+        (charts[1],) = _draw(comparison, comparison.sample, own, [line], service=service)
+    return tuple(charts)
 
 
 def chart_finding(comparison: Comparison, finding: Finding) -> Iterator[Chart]:

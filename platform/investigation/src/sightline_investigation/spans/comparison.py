@@ -17,6 +17,7 @@ from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.facts import read_facts
 from sightline_investigation.spans.findings import Finding
+from sightline_investigation.spans.instances import find_restarts
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.parts import compare_parts, split_work
 from sightline_investigation.spans.periods import Periods
@@ -54,7 +55,8 @@ class Comparison:
     """All changes of an environment. Its databases are open inside `analysis.compare`.
 
     `has_baseline` is false if there is none, or if it has the failures of the alert, too. `searched` says where
-    changes were looked for. `explanations` keeps the answers so far.
+    changes were looked for. `explanations` keeps the answers so far. `restarts` are apart from the other changes: a
+    crash looks the same, so they do not decide whose a fault is.
     """
 
     source: Database
@@ -71,6 +73,7 @@ class Comparison:
     has_baseline: bool
     searched: tuple[str, ...]
     explanations: dict[Question, Explanation] = field(default_factory=dict)
+    restarts: Sequence[ChangeEvent] = ()
 
     @property
     def changed(self) -> set[str]:
@@ -83,7 +86,8 @@ class Comparison:
         if totals is None:
             return Requests(0, 0, 0, None)
         seconds = self.window_s if during else self.coverage[False].seconds
-        return Requests(totals.requests, totals.errors, totals.requests / seconds, totals.latency_ms)
+        rate = totals.requests / seconds
+        return Requests(totals.requests, totals.errors, rate, totals.latency_ms, totals.abandoned, totals.refused)
 
 
 def compare_periods(
@@ -150,6 +154,7 @@ def compare_periods(
         attribution,
         bool(baseline) and not is_ongoing,
         list_searched(question, SEARCHED),
+        restarts=list(find_restarts(sample, window, changes)),
     )
 
 

@@ -8,10 +8,12 @@ from collections import Counter, defaultdict
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_investigation.actions import INSTANCE
 from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import score_shares
+from sightline_investigation.spans.instances import leaves_healthy_instance
 from sightline_investigation.spans.sample import select_period
 
 if TYPE_CHECKING:
@@ -74,7 +76,8 @@ def find_log(sample: Database, service: str, listed: Sequence[Evidence], span: E
     rows = sample.rows(
         f"SELECT at_ns // {MS}, service, level, message, coalesce({_TRACE_ID}, '') FROM ("
         "SELECT *, service = $service AND list_contains($patterns, pattern) AS is_new, "
-        "coalesce(service = $seen_by AND trace_lo = $trace, false) AS in_trace FROM logs WHERE during) l "
+        "coalesce(service = $seen_by AND trace_lo = $trace, false) AS in_trace "
+        "FROM logs WHERE during AND message <> '') l "
         "WHERE is_new OR in_trace AND NOT EXISTS (FROM logs healthy JOIN requests r ON r.id = healthy.request "
         "WHERE healthy.pattern = l.pattern AND healthy.service = l.service AND NOT r.during AND NOT r.error) "
         "ORDER BY severity DESC, is_new DESC, in_trace DESC, at_ns, message LIMIT 1",
@@ -126,6 +129,9 @@ def find_tags(
         *(tag for tag in _compare_tags(parts["bad"], parts["window"]) if tag.key == "resource_name"),
         *_compare_tags(parts["bad"], parts["route"]),
     ]
+    bad_spans = [span for evidence in listed for span in evidence.spans]
+    if any(INSTANCE.fullmatch(tag.key) for tag in candidates) and not leaves_healthy_instance(sample, owner, bad_spans):
+        candidates = [tag for tag in candidates if not INSTANCE.fullmatch(tag.key)]
     candidates.sort(
         key=lambda tag: (round(tag.others - tag.bad, _TIE_DIGITS), not _PREFERRED.search(tag.key), tag.key, tag.value)
     )

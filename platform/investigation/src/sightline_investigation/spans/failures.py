@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from sightline_investigation.error_texts import TIMED_OUT
+from sightline_investigation.spans.completion import MIN_WAIT_MS
 from sightline_investigation.spans.duckdb_tables import MS, Database
 
 if TYPE_CHECKING:
     from sightline_investigation.spans.findings import Part
 
-_TIMED_OUT = "(?i)timed? ?out|deadline"
 _TIMEOUT_STATUSES = (408, 499, 504)
-_MIN_WAIT_MS = 100
-"""Hardly any time-out is shorter, so a failure that took less additional time did not wait for one."""
 _MIN_LONGER = 1 / 3
 """A time-out was shortened if calls that would exceed it were at least this common before, beside the failures now."""
 _PROFILE = f"""
@@ -20,11 +19,11 @@ WITH calls AS (FROM work WHERE service = $service AND callee = $callee),
 failed AS (
     SELECT w.*, s.status_code, o.unanswered, (r.end_ns - r.start_ns) / {MS} AS request_ms,
         o.unanswered AND s.called IS NOT NULL AS outlasted,
-        outlasted OR regexp_matches(s.message, '{_TIMED_OUT}') AND s.status_code IS NULL AS gave_up,
-        gave_up OR regexp_matches(s.message, '{_TIMED_OUT}|cancel') OR s.status_code IN {_TIMEOUT_STATUSES} AS timed_out
+        outlasted OR regexp_matches(s.message, '{TIMED_OUT}') AND s.status_code IS NULL AS gave_up,
+        gave_up OR regexp_matches(s.message, '{TIMED_OUT}|cancel') OR s.status_code IN {_TIMEOUT_STATUSES} AS timed_out
     FROM calls w JOIN origins o USING (id) JOIN spans s USING (id) JOIN requests r ON r.id = w.request WHERE w.during),
 alike AS (FROM calls WHERE shape IN (SELECT shape FROM failed))
-SELECT list(trace) FILTER (timed_out OR extra_ms >= greatest(usual_cost_ms, {_MIN_WAIT_MS})), count(*), avg(request_ms),
+SELECT list(trace) FILTER (timed_out OR extra_ms >= greatest(usual_cost_ms, {MIN_WAIT_MS})), count(*), avg(request_ms),
     avg(gave_up::INT) > 0.5 AND coalesce(
         (SELECT avg((duration_ns > (SELECT median(duration_ns) FROM failed))::INT) FROM alike WHERE NOT during
             AND NOT error) >= {_MIN_LONGER} * count(*) / (SELECT count(*) FROM alike WHERE during), false),

@@ -46,9 +46,11 @@ FROM input_logs WHERE {_SELECTED}
 _BUILD = f"""
 CREATE TABLE logs AS
 WITH patterns AS (
-    SELECT message, level, {_SEVERITY} AS severity, array_to_string(
+    SELECT message, level, {_SEVERITY} AS severity, coalesce(nullif(array_to_string(
         regexp_extract_all(regexp_replace(message, '{_VARIABLE}', ' ', 'g'), '{_WORD}')
-        [:if(severity = 2, {_ERROR_WORDS}, {_WORDS})], ' ') AS pattern
+        [:if(severity = 2, {_ERROR_WORDS}, {_WORDS})], ' '), ''),
+        -- A line without words says nothing, unless its level does.
+        if(severity > 0, level, NULL)) AS pattern
     FROM (SELECT DISTINCT message, level FROM lines))
 SELECT l.* REPLACE (coalesce(s.during, l.during) AS during), severity, pattern, request, trace
 FROM lines l JOIN patterns USING (message, level) LEFT JOIN spans s USING (reference, trace_lo, span_id);
@@ -73,7 +75,7 @@ def compare_untraced_logs(sample: Database, before_s: float, after_s: float) -> 
         "SELECT service, pattern, max(severity), max(weight), count_if(NOT during), count_if(during), "
         f"{slots} FILTER (NOT during), {slots} FILTER (during), "
         "service IN (SELECT service FROM logs GROUP BY ALL HAVING count(DISTINCT during) = 2) "
-        f"FROM logs WHERE NOT traced GROUP BY service, pattern HAVING count(*) >= {_MIN_LINES}"
+        f"FROM logs WHERE NOT traced AND pattern IS NOT NULL GROUP BY service, pattern HAVING count(*) >= {_MIN_LINES}"
     )
     for service, pattern, severity, weight, before, after, slots_before, slots_after, in_both in rows:
         usual, now = before * weight / before_s, after * weight / after_s

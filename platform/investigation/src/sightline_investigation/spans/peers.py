@@ -10,7 +10,7 @@ _PEER_TAGS = {
     "port": ("server.port", "net.peer.port", "network.destination.port", "out.port", "network.peer.port"),
     "service": ("peer.service",),
     "database": ("db.system.name", "db.system"),
-    "database_name": ("sql.db",),
+    "database_name": ("sql.db", "db.namespace", "db.name"),
     "queue": ("messaging.system",),
 }
 _DETAIL_TAGS = {
@@ -35,14 +35,14 @@ def _read_first(field: str) -> str:
 _AUTHORITY = f"nullif(regexp_extract({_read_first('url')}, '^[^:/?#]+://(?:[^/?#]*@)?([^/?#]*)', 1), '')"
 _HOST_AND_PORT = f"{_read_first('host')} || coalesce(':' || split_part({_read_first('port')}, '.', 1), '')"
 # ddtrace's SQLAlchemy integration has no tag for the system.
-_SQLITE = f"if(regexp_matches({_read_first('database_name')}, '([.](db|sqlite3?)|:memory:)$'), 'sqlite', NULL)"
+_SQLITE = "if(regexp_matches(found['sql.db'], '([.](db|sqlite3?)|:memory:)$'), 'sqlite', NULL)"
 
 
 def read_targets(spans: str, *, details: bool = False) -> str:
     """Return a subquery that adds the struct `target` to `spans`, which is what follows a FROM. Its values may be NULL.
 
-    It has `address` (`host:port`, without HTTP's default ports), `service`, `database` and `queue`. `details` adds
-    `rpc`, `statement`, `pod`, `node`, `zone` and `tenant`.
+    It has `address` (`host:port`, without HTTP's default ports), `service`, `database` (the system),
+    `database_name` and `queue`. `details` adds `rpc`, `statement`, `pod`, `node`, `zone` and `tenant`.
     """
     fields = _TAGS if details else _PEER_TAGS
     structure = json.dumps({key: "VARCHAR" for keys in fields.values() for key in keys})
@@ -51,5 +51,6 @@ def read_targets(spans: str, *, details: bool = False) -> str:
         address := regexp_replace(lower(coalesce({_AUTHORITY}, {_HOST_AND_PORT})), ':(80|443)$', ''),
         service := {_read_first("service")},
         database := coalesce({_read_first("database")}, {_SQLITE}),
+        database_name := {_read_first("database_name")},
         queue := {_read_first("queue")}) AS target
     FROM (SELECT *, json_transform(tags, '{structure}') AS found FROM {spans}))"""

@@ -13,6 +13,8 @@ The table `spans` has, besides the columns of the input:
 - `pod`, `node`, `zone`: where it ran; `tenant`: its own, else the first of its trace;
 - `self_ns`: its duration without the union of its children;
 - `counted`: whether it is in the even sample of its service; `weight`: how many traces its own stands for.
+
+`completion` then corrects `error` and `status_code`.
 """
 
 from __future__ import annotations
@@ -20,6 +22,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from sightline_investigation.spans import calls, peers
+from sightline_investigation.spans.completion import complete_spans
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 
 MAX_SPANS = 40_000
@@ -58,12 +61,14 @@ def select_window(column: str) -> str:
 
 
 class Totals(NamedTuple):
-    """All spans of a service in the window or the baseline."""
+    """All spans of a service in the window or the baseline. See `model.Requests`."""
 
     spans: int
     requests: int
-    errors: int
+    errors: float
     latency_ms: float | None
+    abandoned: float = 0
+    refused: float = 0
 
 
 _CHOOSE = f"""
@@ -199,8 +204,9 @@ LEFT JOIN rates ON rates.service = s.service AND rates.during = r.during;
 
 DROP TABLE numbered;
 
-DROP TABLE outgoing;
-
+DROP TABLE outgoing
+"""
+_REQUESTS = """
 CREATE TABLE requests AS
 SELECT s.id, s.trace, s.service, s.operation, s.start_ns, s.start_ns + s.duration_ns AS end_ns, s.error, s.during,
     s.counted, s.weight, s.queued, s.parent, s.status_code, s.reference, p.request AS caller, p.service AS calling
@@ -209,12 +215,19 @@ FROM spans s LEFT JOIN spans p ON p.id = s.parent WHERE s.entry
 
 
 def load_sample(source: Database, sample: Database, *, live: bool = False) -> dict[tuple[str, bool], Totals]:
-    """Fill `spans` and `requests`. Return the exact totals by service and `during`."""
+    """Fill `spans` and `requests`. Return the totals by service and `during`, with the sample's corrections."""
     source.run(_CHOOSE, max_spans=MAX_LIVE_SPANS if live else MAX_SPANS)
     source.copy("FROM rates", sample, "rates")
     source.copy(_COPY, sample, "raw")
     sample.run(_BUILD)
-    return {(row[0], row[1]): Totals(*row[2:6]) for row in source.rows("FROM totals")}
+    corrections = complete_spans(sample)
+    sample.rows(_REQUESTS)
+    totals = {}
+    for service, during, spans, requests, errors, latency_ms, _ in source.rows("FROM totals"):
+        added, abandoned, refused = corrections.get((service, during), (0, 0, 0))
+        failed, left, refused = (min(max(round(count), 0), requests) for count in (errors + added, abandoned, refused))
+        totals[service, during] = Totals(spans, requests, failed, latency_ms, left, refused)
+    return totals
 
 
 def list_calls(sample: Database) -> frozenset[tuple[str, str]]:

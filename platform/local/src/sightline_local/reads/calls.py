@@ -37,7 +37,7 @@ _ENTRIES = f"""(
 _CALLS = f"""
 WITH named AS MATERIALIZED (
     SELECT * EXCLUDE (name, type, resource, tags), store_kind IS NOT DISTINCT FROM 'queue' AS queued
-    FROM ({name_callees(_WITH_TARGET)})
+    FROM ({name_callees(_WITH_TARGET, "env, service")})
 ), outgoing AS MATERIALIZED (
     SELECT c.*, answer.service AS answered_by, coalesce(parent.service, c.service) AS caller
     FROM (FROM ({find_calls(f"(FROM named WHERE {IS_OUTGOING})", _ENTRIES)}) WHERE role = 'call' AND {IN_RANGE}) c

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -12,6 +13,8 @@ from urllib.parse import quote, urlencode
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_datadog.sites import find_app as find_app  # noqa: PLC0414 - a released name
+from sightline_investigation.actions import add_action
+from sightline_investigation.error_texts import CANCELLED
 from sightline_investigation.journeys.runs import SERVICE
 from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, FailedRun, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
@@ -21,6 +24,7 @@ LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")
 _CANDIDATES = 50  # enough to find the most frequent message, in one small page
 _MAX_TEXT = 500  # a stack trace would fill the screen
 _AROUND_MS = 60_000
+_MAX_CANCELLED = 0.2  # of the calls: users who hang up do not cancel more
 _NEARLY = 0.9  # of the mean: if all spans take equally long, rounding must not leave them out
 
 
@@ -47,7 +51,7 @@ def parse_time(text: str) -> int:
 
 
 def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequence[str]) -> Cause:
-    """Return a cause with its examples, by one search for spans and one for logs."""
+    """Return a cause with its examples, by one search for spans and one for logs, and the action that fits them."""
     visible = (change for change in cause.changes if change.signal in {"errors", "no_answer", "latency"})
     change = next(visible, cause.changes[0])
     # A dependency, or a service that does not answer, has no spans: its callers have the error.
@@ -65,10 +69,15 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     search = build_search(
         f"{scope} status:(emergency OR alert OR critical OR error OR warn)", report.window, _CANDIDATES
     )
-    logs = api.read(LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
+    found = api.read(LOGS, lambda body: list(map(_parse_log, body["data"])), body=search)
+    logs = [log for log in found or () if log.message.strip()]
     counts = Counter(log.message for log in logs)
     log = max(logs, key=lambda log: (not log.level.startswith("warn"), counts[log.message]), default=None)
-    return replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
+    cause = replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
+    if span and re.search(CANCELLED, span.error) and change.unit == "ratio" and change.after < _MAX_CANCELLED:
+        api.report("cancelled calls", "trace metrics do not show whether their clients had left")
+        cause = replace(cause, confidence="possible")
+    return add_action(cause)
 
 
 def parse_span(item: Any, app: str) -> ExampleSpan:

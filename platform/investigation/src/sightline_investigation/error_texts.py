@@ -1,0 +1,19 @@
+"""Patterns for the errors of calls, as common drivers and clients word them. They suit both Python and DuckDB."""
+
+from __future__ import annotations
+
+UNREACHABLE = (
+    "(?i)refused|connection reset|no such host|(not|to) resolve|ENOTFOUND|unreachable|no route to host|broken pipe"
+    "|(not|to|n't) connect|bad connection|connection (is |was )?closed|closed the connection|terminating connection"
+    "|shutting down|starting up"
+)
+TIMED_OUT = "(?i)timed? ?out|deadline"
+CANCELLED = '(?i)context cancell?ed|(code = |statuscode[.="]+|^[0-9 ]*)cancell?ed\\b'
+"""Go and gRPC say this if the request that made a call has ended. For a time-out, they use other words."""
+ABORTED = "(?i)cancell?ed|abort(error|ed)|due to user request"
+"""Other clients say this in both cases."""
+REJECTED = (
+    "(?i)not.?found|no rows|no ?result|does.?not.?exist\\b.*query|: nil|miss\\b|duplicate|unique|constraint|integrity"
+    "|already.?exists|invalid.?(argument|input)|unauthenticated|code = permission|precondition"
+)
+"""The callee works, and says that the request was wrong."""
