@@ -131,6 +131,8 @@ def print_summary(result: Suggestions, console: Console) -> None:
     """Say what was found, and what was skipped."""
     for spec in result.specs:
         console.note(f"{spec.service}: {spec.operation} in env:{spec.env}{', provisional' if spec.provisional else ''}")
+        if spec.cover:
+            console.note(f"{spec.service}: tickets only, because its outage pages for {spec.cover.caller}")
         for warning in spec.warnings:
             console.warn(f"{spec.service}: {warning}")
     failed: dict[str, list[str]] = {}

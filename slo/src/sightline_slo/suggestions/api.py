@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import numpy as np
 
@@ -20,7 +20,12 @@ if TYPE_CHECKING:
 
 MAX_POINTS = 1440
 """The points of a series in one request; Datadog returns at most 1,500."""
-_PERMISSIONS = {"/api/v2/apm/services": "apm_read", "/api/v1/metrics": "metrics_read", QUERY_PATH: "timeseries_query"}
+AGGREGATE_PATH = "/api/v2/spans/analytics/aggregate"
+DEPENDENCIES_PATH = "/api/v1/service_dependencies"
+_PERMISSIONS = {"/api/v1/metrics": "metrics_read", QUERY_PATH: "timeseries_query"}
+"""All other paths need `apm_read`."""
+
+Value = TypeVar("Value")
 
 
 class RequestError(SightlineError):
@@ -49,11 +54,11 @@ class Api:
 
     def list_services(self, env: str | None) -> list[str]:
         """Return the services of an environment, or of all."""
-        return self._list("/api/v2/apm/services", {"filter[env]": env or "*"}, _parse_services)
+        return self.read("/api/v2/apm/services", _parse_services, {"filter[env]": env or "*"})
 
     def list_operations(self, scope: str, since: int) -> list[str]:
         """Return the operations that have trace metrics within a filter of tags."""
-        metrics = self._list("/api/v1/metrics", {"from": str(since), "tag_filter": scope}, parse_metric_names)
+        metrics = self.read("/api/v1/metrics", parse_metric_names, {"from": str(since), "tag_filter": scope})
         names = [name for name in metrics if name.startswith("trace.") and name.endswith(".hits")]
         return sorted(name.removeprefix("trace.").removesuffix(".hits") for name in names)
 
@@ -81,8 +86,11 @@ class Api:
                 counts[index, (second - start) // step_s] += count
         return counts
 
-    def _list(self, path: str, query: dict[str, str], parse: Callable[[Any], list[str]]) -> list[str]:
-        answer = self.request("GET", path, query=list(query.items()))
+    def read(
+        self, path: str, parse: Callable[[Any], Value], query: Mapping[str, str] | None = None, *, body: object = None
+    ) -> Value:
+        """Return what `parse` finds in a complete answer. A search has a `body`."""
+        answer = self.request("POST" if body else "GET", path, query=list((query or {}).items()), body=body)
         result = read_answer(answer, parse)
         if not isinstance(result, Complete):
             raise RequestError(f"cannot read {path}", where=answer.where, why=result.reason)
@@ -96,7 +104,7 @@ class Api:
         answer = self.transport.request(method, path, query=query, body=body)
         message = f"cannot read {path}"
         if answer.status in {401, 403}:
-            fix = f"check DD_SITE and the keys; the application key needs `{_PERMISSIONS[path]}`"
+            fix = f"check DD_SITE and the keys; the application key needs `{_PERMISSIONS.get(path, 'apm_read')}`"
             raise SightlineError(message, where=answer.where, why=answer.errors, help=fix)
         if answer.status == 429:
             self._limit = RateLimitError(message, where=answer.where, why=answer.errors, help="try again later")

@@ -13,7 +13,7 @@ from sightline_slo.suggestions.discovery import is_production
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-_NOTIFY_LINE = re.compile(r"^( +)(?:# )?notify: .*$", re.MULTILINE)
+_NOTIFY_LINE = re.compile(r"^(( +)(?:# )?notify: .*)$(\n +page_alert:\n +disable: true)?", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,16 +51,20 @@ def route_alerts(spec: str, routing: Routing, envs: Sequence[str] = ()) -> str:
         ]
         spec = spec.replace("\nslos:\n", "\n".join(["", *head, "slos:", ""]), 1)
         lists = {name: f'["${{{name}}}"]' for name in lists}
-    fields = [f"notify: {lists['handles']}"] if routing.notify else []
-    if routing.pages:
-        fields.append(f"page_alert:\n  notify: {lists['page_handles']}")
-    if routing.tickets:
-        fields.append(f"ticket_alert:\n  notify: {lists['ticket_handles']}")
-    if routing.combine:
-        fields.append("combine: true  # one page for all paging windows")
 
-    def write(line: re.Match[str]) -> str:
-        hint = [] if lists else [line[0]]
-        return "\n".join([*hint, *(textwrap.indent(field, line[1]) for field in fields)])
+    def write(found: re.Match[str]) -> str:
+        line, indent, is_disabled = found.groups()
+        fields = [f"notify: {lists['handles']}"] if routing.notify else []
+        page = ["disable: true"] if is_disabled else []
+        # The alert on missing traffic uses these handles even then.
+        page += [f"notify: {lists['page_handles']}"] if routing.pages else []
+        if page:
+            fields.append("\n  ".join(["page_alert:", *page]))
+        if routing.tickets:
+            fields.append(f"ticket_alert:\n  notify: {lists['ticket_handles']}")
+        if routing.combine:
+            fields.append("combine: true  # one page for all paging windows")
+        hint = [] if lists else [line]
+        return "\n".join([*hint, *(textwrap.indent(field, indent) for field in fields)])
 
     return _NOTIFY_LINE.sub(write, spec)

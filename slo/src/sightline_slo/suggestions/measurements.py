@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
@@ -15,7 +15,7 @@ from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Severity
 from sightline_slo.suggestions.api import Api, InvalidQueryError
 from sightline_slo.suggestions.discovery import COARSE_STEP_S, DAY_S, Entry, NotMeasurableError
-from sightline_slo.suggestions.known_names import AMBIGUOUS, GUESSED, is_health_check, resembles_health_check
+from sightline_slo.suggestions.known_names import AMBIGUOUS, CONSUMER, GUESSED, is_health_check, resembles_health_check
 from sightline_slo.suggestions.objectives import DEFAULT_OBJECTIVE, HOUR_S, Proposal, Traffic, choose_objective, propose
 from sightline_slo.telemetry.traces import Spans
 
@@ -68,6 +68,9 @@ class Measurement:
         warnings: what the user must know before a push.
         silence: the alert on missing requests, unless their gaps are too long.
         busiest: the resources that count most, with their shares of the requests.
+        shares: the same for all resources.
+        is_guessed: nothing says that the measured operation is an entry.
+        has_consumer: the service reads a queue, whether or not that is measured.
     """
 
     spans: Spans
@@ -78,6 +81,9 @@ class Measurement:
     warnings: tuple[str, ...]
     silence: Silence | None = None
     busiest: tuple[tuple[str, float], ...] = ()
+    shares: Mapping[str, float] = field(default_factory=dict)
+    is_guessed: bool = False
+    has_consumer: bool = False
 
 
 def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
@@ -87,7 +93,8 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
         NotMeasurableError: there is none.
     """
     entry, spans, resources = _select_spans(api, service, entries)
-    busiest = tuple((name, hits / resources.total()) for name, hits in resources.most_common(_MAX_RESOURCES))
+    shares = {name: hits / resources.total() for name, hits in resources.most_common()}
+    busiest = tuple(shares.items())[:_MAX_RESOURCES]
     young = api.now - entry.first <= DAY_S
     step_s = STEP_S if young else FINE_STEP_S
     total, bad = api.read_counts([spans.hits(), spans.errors()], entry.first, step_s)
@@ -110,7 +117,9 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
         latency = _choose_latency(api, spans, traffic, entry.first, STEP_S if young else COARSE_STEP_S)
     except (NotMeasurableError, InvalidQueryError) as error:
         warnings.append(f"no latency SLO: {error.why if isinstance(error, InvalidQueryError) else error}")
-    return Measurement(spans, traffic, availability, limit, latency, tuple(warnings), silence, busiest)
+    measured = Measurement(spans, traffic, availability, limit, latency, tuple(warnings), silence, busiest, shares)
+    has_consumer = any(other.rank == CONSUMER for other in entries)
+    return replace(measured, is_guessed=entry.rank == GUESSED, has_consumer=has_consumer)
 
 
 def _is_continuous(api: Api, spans: Spans) -> bool:

@@ -19,7 +19,8 @@ from sightline_slo.suggestions.discovery import (
     rank_entries,
     read_entries,
 )
-from sightline_slo.suggestions.measurements import measure
+from sightline_slo.suggestions.measurements import Measurement, measure
+from sightline_slo.suggestions.paging import Cover, find_covers
 from sightline_slo.suggestions.spec_writer import write_spec
 
 if TYPE_CHECKING:
@@ -30,7 +31,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Suggestion:
-    """The spec of a service as YAML `text`. `service` is its name in APM; `name` that of the spec, safe for a file."""
+    """The spec of a service as YAML `text`. `service` is its name in APM; `name` that of the spec, safe for a file.
+
+    With a `cover`, its burn rates open only tickets.
+    """
 
     service: str
     name: str
@@ -40,6 +44,7 @@ class Suggestion:
     provisional: bool
     sparse: bool
     warnings: tuple[str, ...]
+    cover: Cover | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,6 +75,7 @@ def suggest(
     notify: Sequence[str] = (),
     operation: str | None = None,
     env_variable: bool = False,
+    page_once: bool = False,
     tell: Callable[[str], None] = lambda _line: None,
 ) -> Suggestions:
     """Suggest specs from up to 30 days of trace metrics.
@@ -82,6 +88,7 @@ def suggest(
         notify: the handles that the alerts notify.
         operation: the operation to measure; by default each service's entry operation.
         env_variable: whether the specs have `${env}` in place of the environment.
+        page_once: whether a service whose outage pages through its callers gets only tickets: see `paging`.
         tell: is called with lines of progress.
 
     Raises:
@@ -101,21 +108,28 @@ def suggest(
         with _skip_on_error(service, skipped):
             entries[service] = rank_entries(service, operations, operation)
     env = env or choose_env(itertools.chain(*entries.values()))
-    specs: dict[str, Suggestion] = {}
+    histories: dict[str, Measurement] = {}
     for service in _track("reading histories", entries, tell):
         with _skip_on_error(service, skipped):
             own = {entry: rank for entry, rank in entries[service].items() if entry.env == env}
             if not own:
                 others = ", ".join(sorted({entry.env for entry in entries[service]}))
                 raise NotMeasurableError(f"no requests in env:{env}, only in {others}; select one with --env")
-            measured = measure(api, service, read_entries(api, service, own))
-            spans, traffic = measured.spans, measured.traffic
-            name = _choose_name(service, {*specs, *entries} - {service})
-            written_env = "${env}" if env_variable else spans.env
-            text = write_spec(measured, name, written_env, notify, now, tested=given or spans.env)
-            specs[name] = Suggestion(
-                service, name, spans.env, spans.operation, text, traffic.provisional, traffic.sparse, measured.warnings
-            )
+            histories[service] = measure(api, service, read_entries(api, service, own))
+    covers, unchecked = find_covers(api, env, histories) if page_once and env else ({}, {})
+    specs: dict[str, Suggestion] = {}
+    for service, measured in histories.items():
+        spans, traffic = measured.spans, measured.traffic
+        name = _choose_name(service, {*specs, *entries} - {service})
+        written_env = "${env}" if env_variable else spans.env
+        cover = covers.get(service)
+        text = write_spec(measured, name, written_env, notify, now, tested=given or spans.env, cover=cover)
+        warnings = measured.warnings
+        if service in unchecked:
+            warnings += (f"it pages, because its callers could not be checked: {unchecked[service]}",)
+        specs[name] = Suggestion(
+            service, name, spans.env, spans.operation, text, traffic.provisional, traffic.sparse, warnings, cover
+        )
     tell("")
     return Suggestions(env, tuple(specs.values()), tuple(skipped), api.requests)
 

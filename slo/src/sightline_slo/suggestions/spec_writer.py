@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.durations import format_duration
 from sightline_core.outputs import log
 from sightline_core.outputs.times import format_elapsed, format_time
-from sightline_core.quantities import count_of
+from sightline_core.quantities import count_of, join_names
 from sightline_core.yaml_writer import format_list, format_string
 from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_slo.model import Severity
@@ -20,12 +20,23 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_slo.suggestions.measurements import Measurement, Silence
+    from sightline_slo.suggestions.paging import Cover
 
 
-def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str], now: int, *, tested: str = "") -> str:
+def write_spec(
+    measured: Measurement,
+    name: str,
+    env: str,
+    notify: Sequence[str],
+    now: int,
+    *,
+    tested: str = "",
+    cover: Cover | None = None,
+) -> str:
     """Return the YAML of a spec whose `service` is `name`; `env` is the environment or a variable.
 
     With a variable, the tests only run where its value is `tested`, so that other environments may be looser.
+    With a `cover`, the burn rates do not page.
     """
     spans, traffic = measured.spans, measured.traffic
     lines = _comment(
@@ -39,6 +50,8 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
         lines += _comment("PROVISIONAL: little history. Run `sightline slo suggest` again after a week of traffic.")
     for warning in measured.warnings:
         lines += _comment(f"Warning: {warning}.")
+    if cover:
+        lines += _comment(_describe_cover(cover, spans.service))
     lines += [f"version: {VERSION}", f"service: {format_string(name)}", "labels:", f"  env: {format_string(env)}"]
     lines += ['  provisional: "true"', "slos:"] if traffic.provisional else ["slos:"]
     apm = [f"service: {format_string(spans.service)}"] if spans.service != name else []
@@ -68,10 +81,20 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
             "alerting:",
             f"  name: {format_string(f'{spans.service} {kind} in {env}')}",
             f"  notify: {format_list(notify)}" if notify else '  # notify: ["@pagerduty-your-team"]',
-            *_write_tests(proposal, traffic, silence, tested if env != spans.env else ""),
+            *(("  page_alert:", "    disable: true") if cover else ()),
+            *_write_tests(proposal, traffic, silence, tested if env != spans.env else "", pages=not cover),
         ]
         lines += [f"  - name: {kind}", *(f"    {line}" for line in body)]
     return "\n".join(lines) + "\n"
+
+
+def _describe_cover(cover: Cover, service: str) -> str:
+    return (
+        f"TICKETS ONLY: in the traces, all requests of {service} come from {join_names(cover.sources)}, and "
+        f"{cover.share:.0%} of those of {cover.caller} need it. So its outage pages there, where users are. A caller "
+        "can hide a failure, as a 4xx or with a fallback, and its SLOs do not count those. To page here too, remove "
+        "`disable: true` below each `page_alert`, and expect the page in the first test of each SLO."
+    )
 
 
 def _describe_evidence(proposal: Proposal) -> str:
@@ -101,7 +124,9 @@ def _write_silence(silence: Silence) -> Iterator[str]:
     yield f"expect_traffic: {{within: {format_duration(silence.within_s)}, severity: {silence.severity}}}"
 
 
-def _write_tests(proposal: Proposal, traffic: Traffic, silence: Silence | None, env: str) -> Iterator[str]:
+def _write_tests(
+    proposal: Proposal, traffic: Traffic, silence: Silence | None, env: str, *, pages: bool
+) -> Iterator[str]:
     only = [f"    env: {format_list([env])}"] if env else []
     per_hour = max(int(float(f"{traffic.per_hour:.2g}")), 6)
     rate = f"{per_hour}/h" if per_hour < 600 else f"{per_hour // 60}/m"
@@ -115,13 +140,16 @@ def _write_tests(proposal: Proposal, traffic: Traffic, silence: Silence | None, 
 
     # Datadog evaluates the ticket's window every ten minutes.
     page, ticket = deadline(Severity.PAGE), deadline(Severity.TICKET) + 10
+    outage = "an outage pages", f"100%x{ticket}m", f"{{page: 0m..{page}m, ticket: 0m..{ticket}m}}"
+    if not pages:
+        outage = "an outage alerts", outage[1], f"{{page: none, ticket: 0m..{ticket}m}}  # with pages: 0m..{page}m"
     yield "tests:"
     for name, errors, expect in (
-        ("an outage pages", f"100%x{ticket}m", f"page: 0m..{page}m, ticket: 0m..{ticket}m"),
-        ("failures within the budget alert nobody", f"{allowed:g}%x1d", "page: none, ticket: none"),
+        outage,
+        ("failures within the budget alert nobody", f"{allowed:g}%x1d", "{page: none, ticket: none}"),
     ):
         yield from (f"  - name: {name}", *only, f"    traffic: {rate}", f"    errors: {errors}")
-        yield f"    expect: {{{expect}}}"
+        yield f"    expect: {expect}"
     if silence is not None:
         minutes = (silence.within_s + cadence_s(silence.within_s)) // 60
         yield from ("  - name: a dead service alerts", *only, f"    traffic: {rate}x1h 0x{minutes}m")

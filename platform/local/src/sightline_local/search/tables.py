@@ -94,6 +94,7 @@ SPANS = Table(
         "@http.status_code": "status_code",
         "@span.kind": "kind",
         "@_top_level": "if(entry, 1, NULL)",
+        "@_trace_root": "if(parent_id = 0, 1, NULL)",
     },
     ("service", "status", "resource_name", "@http.status_code", "version", "env"),
 )

@@ -94,7 +94,7 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
         environments = [env.variables.get("env", "") for env in project.environments]
     session = _connect(console) if discover else None
     if session:
-        services, discovered_env, code = _discover(answers, source, session, console)
+        services, discovered_env, code = _discover(answers, source, session, console, is_new=project is None)
         environments = environments or [discovered_env]
     else:
         environments = environments or ["prod"]
@@ -220,9 +220,12 @@ def _connect(console: Console) -> Session:
 
 
 def _discover(
-    answers: dict[str, Any], env: str | None, session: Session, console: Console
+    answers: dict[str, Any], env: str | None, session: Session, console: Console, *, is_new: bool
 ) -> tuple[list[Service], str, ExitCode]:
-    """Return the services with their suggested specs, their environment, and the exit code."""
+    """Return the services with their suggested specs, their environment, and the exit code.
+
+    Only in a new project do callers page for their callees, since existing specs may not page at all.
+    """
     from sightline_slo.commands.suggest import find_exit_code, print_summary
     from sightline_slo.suggestions.services import suggest
 
@@ -234,6 +237,7 @@ def _discover(
         notify=answers["notify"],
         operation=answers["operation"],
         env_variable=True,
+        page_once=is_new,
         tell=session.tell,
     )
     print_summary(result, console)
