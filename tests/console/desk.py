@@ -47,7 +47,7 @@ class Desk:
     def settle(self) -> None:
         """Wait until nothing is awaited any more; a function to wait for would need `eval`, which the page forbids."""
         self.page.locator("main h1").wait_for()
-        self.page.locator(".loading").first.wait_for(state="detached")
+        self.page.locator(".loading, .pending").first.wait_for(state="detached")
 
     def row(self, text: str) -> Locator:
         """Return the waterfall's row that holds a text."""

@@ -96,3 +96,24 @@ def test_the_card_of_a_third_party_has_its_share_and_no_link_to_a_service(desk):
     expect(card.locator("a[href*='services/processor.test']")).to_have_count(0)
     expect(card.locator(".related a")).to_contain_text(["shop.orders.placed", "Shop: SLOs"])
     expect(card.locator("a[href*='var-service=processor']")).to_have_count(0)
+
+
+@pytest.mark.parametrize(
+    ("place", "analysis", "text"),
+    [("", "incidents", "Looking for the cause…"), ("monitors/{0.monitor}", "monitors/{0.monitor}", "is above 14.4")],
+)
+def test_a_page_shows_its_alerts_while_the_analysis_runs(desk, world, place, analysis, text):
+    desk.page.route(f"**/api/local/v1/{analysis.format(world)}", lambda _route: None)
+    desk.page.goto(f"{world.backend.console}#/{place.format(world)}")
+    desk.page.get_by_text(text).first.wait_for()
+    expect(desk.page.locator("main")).to_contain_text("payments")
+    expect(desk.page.locator(".cause")).to_have_count(0)
+    desk.page.unroute_all()  # which lets the held requests go on
+    expect(desk.page.locator(".cause").first).to_contain_text("processor.test does not answer")
+    expect(desk.page.locator(".pending")).to_have_count(0)
+
+
+def test_a_paging_slo_leads_with_that(desk, world):
+    desk.visit(f"slos/{world.slo}")
+    expect(desk.page.locator(".headline .badge").first).to_contain_text("Paging")
+    expect(desk.page.locator(".headline")).not_to_contain_text("Met")

@@ -68,6 +68,17 @@ def test_a_monitor_can_be_read_without_its_cause(world: World) -> None:
     assert world.backend.ask(f"{path}?cause=false")["cause"] is None
 
 
+def test_six_tabs_lead_to_all_pages(desk: Desk) -> None:
+    desk.visit("")
+    pages = set()
+    tabs = desk.page.get_by_role("navigation", name="Sections").get_by_role("link").all()
+    for tab in tabs:
+        tab.click()
+        tab.and_(desk.page.locator("[aria-current]")).wait_for()
+        pages |= {link.get_attribute("href") for link in desk.page.locator("nav a").all()}
+    assert (len(tabs), len(pages)) == (6, 12)
+
+
 def test_an_slos_bar_leads_to_its_traces(desk: Desk, world: World) -> None:
     """A click on a bar of bad events lists the failing traces of just that half minute."""
     desk.visit(f"slos/{world.slo}")

@@ -30,6 +30,8 @@ export interface SloRow {
   not_evaluated: string | null;
   tags: string[];
   alerting: string[];
+  /** Whether one of those monitors pages. */
+  paging: boolean;
   /** From its first data in the timeframe to its last; null if that is nearly all of it, or without data. */
   partial_data_s: number | null;
 }

@@ -232,6 +232,12 @@ export function ImpactPanel({
     compare(`failed requests (${exact(after.errors)} of ${exact(after.count)})`, "ratio", ({ count, errors }) =>
       count > 0 ? errors / count : null,
     ),
+    ...(after.refused > 0
+      ? [compare("answers with status 4xx", "ratio", (row) => row.refused / (row.count || 1))]
+      : []),
+    ...(after.abandoned > 0
+      ? [compare("given up by their clients", "ratio", (row) => row.abandoned / (row.count || 1))]
+      : []),
     compare("mean duration", "ms", (requests) => requests.latency_ms),
   ];
   return (

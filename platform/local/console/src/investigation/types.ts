@@ -87,6 +87,8 @@ export interface Requests {
   errors: number;
   per_second: number;
   latency_ms: number | null;
+  abandoned: number;
+  refused: number;
 }
 
 export interface Impact {

@@ -14,7 +14,8 @@ function titleOf({ cause, service, slos, alerts }: Incident): string {
   return service && alerts.length > 1 ? `Alerts of ${service}` : (slos[0]?.name ?? alerts[0]?.name ?? "");
 }
 
-export function IncidentCard({ incident }: { incident: Incident }): JSX.Element {
+/** `note` stands in for a cause that has not been looked for yet. */
+export function IncidentCard({ incident, note }: { incident: Incident; note: string }): JSX.Element {
   const { cause, slos, alerts } = incident;
   return (
     <article
@@ -28,10 +29,11 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
         <span class="muted">
           {incident.env && `env ${incident.env}, `}alerting since <Time at={incident.since} /> ({ago(incident.since)})
         </span>
-        <Investigate incident={incident.id} />
+        {note ? <Investigate monitor={String(alerts[0]?.id)} /> : <Investigate incident={incident.id} />}
       </header>
       <div class="halves">
         {cause && <CauseView cause={cause} />}
+        {note && <p class="muted pending">{note}</p>}
         {slos.length > 0 && (
           <div>
             <h3>{plural(slos.length, "SLO")} burning</h3>

@@ -20,8 +20,11 @@ import { Heading } from "../ui/shell.tsx";
 import { BurnSum } from "./arithmetic.tsx";
 import { Evidences } from "./slo.tsx";
 
+const locate = (id: string | number, cause?: "false"): string =>
+  withQuery(`${LOCAL}/monitors/${encodeURIComponent(id)}`, { to: dataEnd.value, cause });
+
 export function MonitorPage({ id }: { id: string }): JSX.Element {
-  const path = withQuery(`${LOCAL}/monitors/${encodeURIComponent(id)}`, { to: dataEnd.value });
+  const path = locate(id, "false");
   const live = useLive<Page>(path, () => path);
   const data = live.data;
   return (
@@ -85,11 +88,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
           <Values page={page} />
         )}
       </Panel>
-      {page.cause && (
-        <Panel title={headline(page.cause)}>
-          <CauseView cause={page.cause} />
-        </Panel>
-      )}
+      {(page.state === "ALERT" || page.state === "WARN") && <CausePanel id={monitor.id} />}
       {page.group_count > 1 && <Groups page={page} />}
       <Panel title="State changes">
         <Transitions page={page} />
@@ -117,6 +116,23 @@ function Detail({ page }: { page: Page }): JSX.Element {
       </div>
       <Tags tags={page.monitor.tags} />
     </>
+  );
+}
+
+/** It has a request of its own, so that the page does not wait for the analysis. */
+function CausePanel({ id }: { id: string | number }): JSX.Element {
+  const path = locate(id);
+  const live = useLive<Page>(path, () => path);
+  return (
+    <Loaded live={live}>
+      {({ cause }) =>
+        cause && (
+          <Panel title={headline(cause)}>
+            <CauseView cause={cause} />
+          </Panel>
+        )
+      }
+    </Loaded>
   );
 }
 

@@ -19,23 +19,15 @@ export function OverviewPage(): JSX.Element {
   const range = rangeOf(place.value.query, 900);
   const path = withQuery(`${LOCAL}/overview`, windowQuery(range));
   const live = useLive<Overview>(path, (signal) => ask<Overview>(path, signal));
-  // Finding causes takes longer than the rest.
-  const firing = useLive<{ incidents: Incident[] }>("incidents", (signal) => ask(`${LOCAL}/incidents`, signal));
   return (
     <>
       <Heading title="Overview">
         <RangePicker range={range} />
       </Heading>
+      <Incidents />
       <Loaded live={live}>
         {(data) => (
           <>
-            <Loaded live={firing}>
-              {({ incidents }) => (
-                <Limited items={incidents} limit={4}>
-                  {(shown) => shown.map((incident) => <IncidentCard key={incident.id} incident={incident} />)}
-                </Limited>
-              )}
-            </Loaded>
             <SecurityIncidents />
             <Monitors states={data.monitors} />
             <Panel title="Services" aside={<a href={link(["map"], rangeQuery(range))}>Service map</a>}>
@@ -51,6 +43,43 @@ export function OverviewPage(): JSX.Element {
       </Loaded>
     </>
   );
+}
+
+const nameAlert = (alert: Incident["alerts"][number]): string => `${alert.id} ${alert.group} ${alert.since}`;
+
+/** The alerts are shown at once. Finding their causes takes longer, so those of the last analysis are filled in. */
+function Incidents(): JSX.Element {
+  const firing = useLive<{ incidents: Incident[] }>("alerts", () => `${LOCAL}/incidents?cause=false`);
+  const analysed = useLive<{ incidents: Incident[] }>("incidents", () => `${LOCAL}/incidents`);
+  return (
+    <Loaded live={firing}>
+      {({ incidents }) => {
+        const current = new Set(incidents.flatMap(({ alerts }) => alerts.map(nameAlert)));
+        const known = keepAlerts(analysed.data?.incidents ?? [], (name) => current.has(name));
+        const explained = new Set(known.flatMap(({ alerts }) => alerts.map(nameAlert)));
+        const pending = keepAlerts(incidents, (name) => !explained.has(name));
+        const note = analysed.error ? `The cause is not known: ${analysed.error.message}` : "Looking for the cause…";
+        return (
+          <Limited items={[...pending, ...known]} limit={4}>
+            {(shown) =>
+              shown.map((incident) => {
+                const isPending = pending.includes(incident);
+                return (
+                  <IncidentCard key={`${incident.id} ${isPending}`} incident={incident} note={isPending ? note : ""} />
+                );
+              })
+            }
+          </Limited>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function keepAlerts(incidents: Incident[], isKept: (name: string) => boolean): Incident[] {
+  return incidents
+    .map((incident) => ({ ...incident, alerts: incident.alerts.filter((alert) => isKept(nameAlert(alert))) }))
+    .filter(({ alerts }) => alerts.length > 0);
 }
 
 function SecurityIncidents(): JSX.Element {

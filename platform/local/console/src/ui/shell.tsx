@@ -9,20 +9,37 @@ import { link, place } from "../data/router.ts";
 import { paused, refreshed, theme } from "../data/settings.ts";
 import type { Counter, Counters } from "../data/types.ts";
 
-const PAGES: [string, string][] = [
-  ["demo", "Demo"],
-  ["", "Overview"],
-  ["investigation", "Investigation"],
-  ["slos", "SLOs"],
-  ["monitors", "Monitors"],
-  ["journeys", "Journeys"],
-  ["security", "Security"],
-  ["traces", "Traces"],
-  ["logs", "Logs"],
-  ["metrics", "Metrics"],
-  ["map", "Map"],
-  ["events", "Events"],
-  ["dashboards", "Dashboards"],
+type Tab = [path: string, label: string];
+/** The tabs, each with its pages. It opens the first, and the others are listed below it. */
+const SECTIONS: { label: string; pages: Tab[] }[] = [
+  { label: "Demo", pages: [["demo", "Demo"]] },
+  {
+    label: "Overview",
+    pages: [
+      ["", "Summary"],
+      ["investigation", "Investigation"],
+      ["map", "Map"],
+    ],
+  },
+  {
+    label: "SLOs and monitors",
+    pages: [
+      ["slos", "SLOs"],
+      ["monitors", "Monitors"],
+    ],
+  },
+  {
+    label: "Telemetry",
+    pages: [
+      ["traces", "Traces"],
+      ["logs", "Logs"],
+      ["metrics", "Metrics"],
+      ["events", "Events"],
+    ],
+  },
+  { label: "Dashboards", pages: [["dashboards", "Dashboards"]] },
+  { label: "Journeys", pages: [["journeys", "Journeys"]] },
+  { label: "Security", pages: [["security", "Security"]] },
 ];
 /** The pages that show budgets or long ranges of metrics. */
 const WITH_HISTORY = ["", "slos", "metrics", "dashboards"];
@@ -44,6 +61,8 @@ export function total(counters: Counters): Counter {
 export function Shell({ children }: { children: ComponentChildren }): JSX.Element {
   const first = place.value.path[0] ?? "";
   const here = PARENTS.get(first) ?? first;
+  const section = SECTIONS.find(({ pages }) => pages.some(([path]) => path === here));
+  const tabs = SECTIONS.slice(hasDemo.value ? 0 : 1).map(({ label, pages }): Tab => [pages[0]?.[0] ?? "", label]);
   return (
     <div class="shell">
       {/* biome-ignore lint/a11y/useValidAnchor: a skip link, which must not replace the route after the # */}
@@ -55,23 +74,14 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
           <img src="icon.svg" alt="" width="22" height="22" />
           Sightline
         </a>
-        <nav aria-label="Pages">
-          <ul>
-            {PAGES.slice(hasDemo.value ? 0 : 1).map(([path, label]) => (
-              <li key={path}>
-                <a href={link(path ? [path] : [])} aria-current={here === path ? "page" : undefined}>
-                  {label}
-                </a>
-              </li>
-            ))}
-          </ul>
-        </nav>
+        <Tabs label="Sections" tabs={tabs} current={section?.pages[0]?.[0]} />
         <div class="controls">
           <Refreshing />
           <ThemeChoice />
         </div>
       </header>
       <main id="main" tabIndex={-1}>
+        {section && section.pages.length > 1 && <Tabs label="Pages" tabs={section.pages} current={here} />}
         <OldData />
         {generatedUntil.value && WITH_HISTORY.includes(first) && (
           <p class="notice spaced">
@@ -82,6 +92,22 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
       </main>
       <Intake />
     </div>
+  );
+}
+
+function Tabs({ label, tabs, current }: { label: string; tabs: Tab[]; current: string | undefined }): JSX.Element {
+  return (
+    <nav aria-label={label}>
+      <ul>
+        {tabs.map(([path, text]) => (
+          <li key={path}>
+            <a href={link(path ? [path] : [])} aria-current={path === current ? "page" : undefined}>
+              {text}
+            </a>
+          </li>
+        ))}
+      </ul>
+    </nav>
   );
 }
 

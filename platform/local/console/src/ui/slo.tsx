@@ -16,7 +16,16 @@ export function coverage({ partial_data_s: seconds, timeframe }: SloRow): string
   return `${period(Math.round(seconds / unit) * unit)} of data`;
 }
 
+/** An alert comes first: a month's objective is still met in the first minutes of an outage. */
 export function SloBadge({ row }: { row: SloRow }): JSX.Element {
+  if (row.alerting.length > 0) {
+    return (
+      <>
+        <Badge state={row.paging ? "ALERT" : "WARN"} text={row.paging ? "Paging" : "Alerting"} />
+        {row.state === "breached" && <small class="muted">&nbsp;breached</small>}
+      </>
+    );
+  }
   if (row.not_evaluated) return <Badge state="NOT EVALUATED" />;
   return (
     <>

@@ -153,14 +153,14 @@ class Investigator:
         self._lock = threading.Lock()
         self._answers: dict[Hashable, tuple[float, Any]] = {}
 
-    def find_incidents(self, alerts: Sequence[Alert]) -> list[Incident]:
+    def find_incidents(self, alerts: Sequence[Alert], *, wants_cause: bool = True) -> list[Incident]:
         """Return the incidents, first those with a cause and the most alerts.
 
         An alert without a cause belongs to the incident of its own service. Without a service, too, its SLO or monitor
         is an incident of its own.
         """
-        if not alerts:
-            return []
+        if not alerts or not wants_cause:
+            return self._group(alerts, max_environments=0)
         try:
             return list(self._reuse(frozenset(alert.key for alert in alerts), lambda: self._group(alerts)))
         except ApiError:
@@ -189,9 +189,11 @@ class Investigator:
         return groups
 
     def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
+        if (kept := self._answers.get(key)) and kept[0] > self._clock():
+            return kept[1]  # without waiting for another question's analysis
         with self._lock:
             start = self._clock()
-            self._answers = {known: kept for known, kept in self._answers.items() if kept[0] > start}
+            self._answers = {known: answer for known, answer in self._answers.items() if answer[0] > start}
             if key not in self._answers:
                 try:
                     result = compute()

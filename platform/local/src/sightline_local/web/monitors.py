@@ -71,19 +71,22 @@ class MonitorPages:
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
         self._investigator = Investigator(backend)
+        # A page must not wait for the watcher's analysis, nor the watcher's message for a page's.
+        self._watchers_investigator = Investigator(backend)
 
     def list_monitors(self, _request: Request) -> Response:
         """Return every monitor with the state of its worst group."""
         return respond({"monitors": [groups[0].describe_row() for groups in self._explain_all()]})
 
-    def list_incidents(self, _request: Request) -> Response:
-        """Return the alerts that fire, grouped by their cause."""
-        incidents = self._investigator.find_incidents(self._list_alerts())
+    def list_incidents(self, request: Request) -> Response:
+        """Return the alerts that fire, grouped by their cause; with `cause=false` by their service, and at once."""
+        wants_cause = request.query_params.get("cause") != "false"
+        incidents = self._investigator.find_incidents(self._list_alerts(), wants_cause=wants_cause)
         return respond({"incidents": [incident.describe() for incident in incidents]})
 
     async def group_alerts(self, request: Request) -> Response:
         """Return the alerts of the request, grouped by their cause."""
-        return await group_alerts(self._investigator, request)
+        return await group_alerts(self._watchers_investigator, request)
 
     def investigate(self, request: Request) -> Response:
         """Return the report of `sightline investigate`."""

@@ -14,6 +14,7 @@ from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
 from sightline_datadog.evaluate.windows import read_delay_s
+from sightline_datadog.monitor_groups import is_paging
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.slo_statuses import compute_statuses
@@ -32,7 +33,7 @@ def list_slos(
     sources: Sources,
 ) -> list[dict[str, Any]]:
     """Return a row per SLO."""
-    alerting: dict[str, list[str]] = {}
+    alerting: dict[str, list[Mapping[str, Any]]] = {}
     for monitor in monitors:
         group_state = group_states.get(str(monitor["id"]))
         if (
@@ -41,7 +42,7 @@ def list_slos(
             and not ParsedMonitor(monitor).is_part
             and (key := ParsedMonitor(monitor).slo_id or find_slo_tags(monitor))
         ):
-            alerting.setdefault(key, []).append(monitor["name"])
+            alerting.setdefault(key, []).append(monitor)
     measured = compute_statuses(slos, now, sources, primary_only=True)
     partial = _find_partial_data(slos, measured, now, sources.metrics)
     return [
@@ -51,7 +52,7 @@ def list_slos(
     ]
 
 
-def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[str]) -> dict[str, Any]:
+def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return a row; `measured` is the reason as text if the SLO cannot be evaluated."""
     status = measured[0] if measured and not isinstance(measured, str) else None
     return {
@@ -64,7 +65,8 @@ def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequenc
         "state": status.state if status else "no_data",
         "not_evaluated": measured if isinstance(measured, str) else None,
         "tags": slo["tags"],
-        "alerting": list(alerting),
+        "alerting": [monitor["name"] for monitor in alerting],
+        "paging": any(map(is_paging, alerting)),
     }
 
 
