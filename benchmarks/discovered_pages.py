@@ -3,7 +3,7 @@
     python benchmarks/discovered_pages.py [--jobs N] [--save DIR] [NAME]...
 
 Each fault gets a shop, to which the project is pushed twice: as it was written, and with a page for every service.
-After the fault's first minutes, its rates go on for an hour on the simulated clock. `investigate.py --drills` reads the
+After the fault's first minutes, its rates go on for half an hour on the simulated clock. `investigate.py --drills` reads the
 saved folders. The exit code is 1 if a fault pages only when every service does.
 """
 
@@ -43,7 +43,8 @@ if TYPE_CHECKING:
 
 HEALTHY_S = 120
 REAL_S = 150
-WATCHED_S = 3600
+RATE = 0.5
+WATCHED_S = 1800
 SWITCHES = (
     "failing-payments", "slow-payments", "slow-query", "n-plus-one", "stopped-consumer", "dropped-messages",
     "bad-version", "wrong-answer",
@@ -74,7 +75,7 @@ def run(name: str, folder: Path) -> dict[str, dict[str, float]]:
     fault = FAULTS[name]
     interrupt = Interrupt()
     interrupt.install()
-    options = ShopOptions(folder, "ddtrace", warm_up_s=HEALTHY_S, simulate_after_s=REAL_S, seed=1)
+    options = ShopOptions(folder, "ddtrace", warm_up_s=HEALTHY_S, simulate_after_s=REAL_S, seed=1, rate=RATE)
     pages: dict[str, dict[str, float]] = {project: {} for project in PROJECTS}
     with ExitStack() as cleanup:
         cleanup.enter_context(redirect_stderr(cleanup.enter_context((folder / f"{name}.log").open("w"))))

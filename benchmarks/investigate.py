@@ -19,7 +19,7 @@ from collections import defaultdict
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
-from functools import partial
+from functools import cache, partial
 from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -30,7 +30,7 @@ from backend import Backend
 
 from sightline_datadog import change_events, deployments
 from sightline_datadog.names import normalize_service
-from sightline_investigation.model import ChangeEvent, Question, Report
+from sightline_investigation.model import Cause, ChangeEvent, Question, Report
 from sightline_investigation.output.changes import describe_change_event
 from sightline_investigation.sources import datadog, files, local
 from sightline_local.store import Store
@@ -47,6 +47,7 @@ OWN_POINTS = 5
 """Those that a PetShop incident has itself."""
 REAL_S = 150
 """After this time, a drill's fault is simulated."""
+FOREIGN = "an action names an instance or a tag of another service"
 POINTS = """
 SELECT unix_timestamp, list((microservice, requests, availability, latency)) FROM (
     PIVOT (SELECT * EXCLUDE statistic FROM points WHERE statistic IN ('Average', 'Sum')) ON metric USING max(value)
@@ -250,6 +251,28 @@ def judge_trigger(case: Case, report: Report) -> Iterator[tuple[str, bool]]:
     yield "a harmless change is blamed", any(not is_same(trigger, case.trigger) for trigger in triggers if trigger)
 
 
+@cache
+def list_instances(folder: Path) -> dict[str, set[str]]:
+    """Return the services of each pod and instance in a case's recording."""
+    found = defaultdict(set)
+    for path in folder.rglob("*.json*") if folder.name else ():
+        for line in filter(str.strip, path.read_text().splitlines()):
+            for group in json.loads(line).get("resourceSpans", ()):
+                tags = {tag["key"]: tag["value"].get("stringValue") for tag in group["resource"]["attributes"]}
+                for key in tags.keys() & {"k8s.pod.name", "service.instance.id"}:
+                    found[tags[key]].add(tags["service.name"])
+    return found
+
+
+def names_foreign(cause: Cause, instances: dict[str, set[str]]) -> bool:
+    """Return whether an action names an instance or a tag of another service than its cause."""
+    words = {word.rstrip(".;,:") for word in cause.action.split()}
+    own = {cause.service, cause.client, cause.trigger and cause.trigger.value, cause.trigger and cause.trigger.service}
+    own |= {tag.value for tag in cause.tags if tag.service == cause.service}
+    foreign = {tag.value for tag in cause.tags} - own
+    return bool(words & (foreign | {name for name, services in instances.items() if cause.service not in services}))
+
+
 def is_same(trigger: ChangeEvent, truth: dict[str, str] | None) -> bool:
     """Return whether a trigger is the true one. Of two releases of a service, that is the one with its version."""
     if truth is None or (trigger.kind, trigger.service) != (truth["kind"], truth["service"]):
@@ -276,6 +299,7 @@ def judge(case: Case, source: str, environ: dict[str, str], *, verbose: bool) ->
                 if cause.trigger:
                     print(f"    trigger: {describe_change_event(cause.trigger)}")
         yield from ((f"{mode}: {name}", met) for name, met in triggers)
+        yield from ((FOREIGN, names_foreign(cause, list_instances(case.files))) for cause in report.causes)
         if case.accepted:
             yield f"{mode}: first", right[:1] == [True]
             yield f"{mode}: among three", any(right)
@@ -341,6 +365,8 @@ def main() -> None:
         print(f"{name}: {sum(found)} of {len(found)}")
     if not results:
         print("skipped: no folder with data was given (see --help)")
+    if any(any(found) for name, found in results.items() if name.endswith(FOREIGN)):
+        raise SystemExit(FOREIGN)
 
 
 if __name__ == "__main__":

@@ -87,6 +87,13 @@ CASES = {
         "unchanged",
     ),
     "many do": (sometimes(HANG_UP, every=8), "unknown"),
+    "half do": (sometimes(HANG_UP, every=2), "unknown"),
+    "the first service's driver calls it a time-out": (
+        sometimes(serve("edge", query("edge", error=f"timeout: {CANCELLED}"), status=500)), "unchanged"
+    ),
+    "the first service cancels its own calls": (
+        serve("edge", call("edge", "booking", error=CANCELLED), status=502), "booking does not answer"
+    ),
     "they leave because a service is frozen": (FROZEN, "seats does not answer"),
     "few wait for it": (sometimes(FROZEN, every=10), "seats does not answer"),
     "a service cancels its own calls": (book(unsent(CANCELLED), status=500), "seats does not answer"),
@@ -115,6 +122,9 @@ def test_the_rest_of_the_trace_decides(after, expected):
     "before, after, failed",
     {
         "a 401 after a refused call": (HEALTHY, HIDDEN, 1),
+        "after a refusal by gRPC that hides one": (
+            HEALTHY, book(seats(query(error=REFUSED), status=None) | {"error": "code = Unauthenticated"}, status=401), 1
+        ),
         "a 404 after an empty result": (HEALTHY, book(query("booking", error="sql: no rows"), status=404), 0),
         "a 409 after a conflict": (HEALTHY, book(query("booking", error="duplicate key value"), status=409), 0),
         "a 404 that is passed on": (HEALTHY, book(seats(status=404), status=404), 0),

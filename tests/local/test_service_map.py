@@ -78,7 +78,7 @@ def test_databases_and_queues(store):
         (9, BANK, call({"sql.db": "/data/bank.db"}, **BANK)),
         (9, BANK, call({"db.system": "sqlite"}, service="sqlite", type="sql", entry=True)),
         (9, {}, call({"db.system": "postgresql", **OTEL}, error=True)),
-        (9, {}, call({}, name="postgres.query", type="sql")),
+        (9, BANK, call({}, name="postgres.query", type="sql", **BANK)),
         (9, {}, call(queue, kind="producer"), consumer),
         (9, consumer),
         (9, {}, call(queue, kind="producer", entry=True)),  # an outbox continues the trace
@@ -87,8 +87,17 @@ def test_databases_and_queues(store):
         ("web", "sqlite (web)"): (1, 0),
         ("bank", "sqlite (bank)"): (2, 0),
         ("web", "10-0-3-7.pods:4304"): (1, 1),
-        ("web", "postgresql"): (1, 0),
+        ("bank", "postgresql"): (1, 0),
         ("web", "redis"): (2, 0),
         ("redis", "bank"): (2, 2),
     }
     assert (kinds["postgresql"], kinds["redis"], "sqlite" in kinds) == ("database", "queue", False)
+
+
+def test_a_statement_without_an_address_belongs_to_the_only_one_of_its_database(store):
+    def query(name, address=None, **more):
+        return 9, more, call({"db.system": "postgresql", "db.name": name, "server.address": address}, **more)
+
+    known = [query("shop", "db"), query("shop", "other", env="qa"), query("sharded", "a"), query("sharded", "b")]
+    edges, _ = read_map(store, *known, query("shop"), query("shop"), query("sharded"), query("shop", **BANK))
+    assert (edges["web", "db"], edges["web", "postgresql"], edges["bank", "postgresql"]) == ((3, 0), (1, 0), (1, 0))

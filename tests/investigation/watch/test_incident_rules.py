@@ -455,9 +455,11 @@ def test_an_error_is_one_line(error, line):
         "from after it, such as the repair": (-500, "likely", []),
     },
 )
-def test_a_trigger_that_is_reported_late_is_news_once(seconds, confidence, titles):
+@pytest.mark.parametrize("earlier", [None, ChangeEvent("restart", 0, "bank")], ids=["none", "a restart"])
+def test_a_trigger_that_is_reported_late_is_news_once(seconds, confidence, titles, earlier):
     triggered = replace(BANK, trigger=ChangeEvent("release", at(seconds), "bank"), confidence=confidence)
-    known = incident(BANK, WEB, checked_at=at(-200), timeline=[Event(at(-300), "cause", BANK.title, "bank")])
+    timeline = [Event(at(-300), "cause", BANK.title, "bank")]
+    known = incident(replace(BANK, trigger=earlier), WEB, checked_at=at(-200), timeline=timeline)
     assert [sent.title.partition(".")[0] for sent in Poll([known], web=triggered).messages] == titles
     known.checked_at = at(-200)
     assert Poll([known], web=triggered).messages == []

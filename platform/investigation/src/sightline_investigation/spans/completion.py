@@ -23,8 +23,10 @@ MIN_WAIT_MS = 100
 """Hardly any time-out is shorter, so a failure that took less additional time did not wait for one."""
 _LATE_FACTOR = 2
 """A span is late at this multiple of its 99th percentile in the baseline. Clients also leave because it is."""
-_MAX_RISE = 0.25
-"""If this share of its calls is cancelled on top, a service cancels them itself: users are not that impatient."""
+_MAX_UNSENT = 0.25
+"""If this share of its calls is cancelled unsent, a service cancels them itself. Users leave while they wait."""
+_MIN_REFUSED_RISE = 0.25
+"""Where many requests are refused anyway, their share cannot double, and this rise is enough."""
 _IS_CALL = "(coalesce(peer, store) IS NOT NULL OR kind IN ('client', 'producer'))"
 _STATUSES = """
 ALTER TABLE spans ADD COLUMN reported BOOLEAN;
@@ -46,17 +48,17 @@ WITH usual AS (
     FROM spans WHERE NOT during AND NOT error GROUP BY ALL)
 SELECT id, trace, request, service, resource, callee, during, {_IS_CALL} AND NOT entry AS is_call,
     duration_ns > greatest({_LATE_FACTOR} * usual_ns, {MIN_WAIT_MS * MS}) AS late,
-    coalesce(status_code, 0) = 0 AS unanswered, regexp_matches(message, '{TIMED_OUT}') AS timed_out,
-    regexp_matches(message, $cancelled) AND NOT timed_out AS cancelled,
-    unanswered AND (timed_out OR regexp_matches(message, '{ABORTED}')) AS stopped
+    -- pgx begins a cancellation with `timeout:`, so that word proves nothing.
+    regexp_matches(message, $cancelled) AND NOT regexp_matches(message, '(?i)deadline|exceeded') AS cancelled,
+    coalesce(status_code, 0) = 0
+        AND (regexp_matches(message, '{TIMED_OUT}') OR regexp_matches(message, '{ABORTED}')) AS stopped
 FROM (SELECT *, coalesce(peer, store, '') AS callee FROM spans WHERE error OR parent IS NULL)
 LEFT JOIN usual USING (service, resource, callee) WHERE error OR late;
 
 CREATE TABLE excused AS
 WITH habitual AS (
     SELECT s.service, s.resource FROM spans s LEFT JOIN failed f USING (id) GROUP BY ALL
-    HAVING avg((f.cancelled IS true)::INT) FILTER (s.during)
-        > {_MAX_RISE} + coalesce(avg((f.cancelled IS true)::INT) FILTER (NOT s.during), 0)),
+    HAVING avg((f.cancelled IS true AND s.called IS NULL)::INT) FILTER (s.during) > {_MAX_UNSENT}),
 placed AS (
     SELECT f.*, r.parent IS NULL AS in_root, caller.stopped IS true AND NOT r.queued AS caller_left,
         r.status_code IS NOT DISTINCT FROM 499 OR f.cancelled AND coalesce(r.status_code, 0) NOT IN (408, 504)
@@ -89,14 +91,17 @@ DROP TABLE spared
 """
 _REFUSALS = f"""
 UPDATE spans SET error = true WHERE id IN (
-    WITH RECURSIVE shares AS (
-        SELECT service, operation, weighted_avg(if(during, refused, NULL), weight) AS share,
-            coalesce(weighted_avg(if(NOT during, refused, NULL), weight), 0) AS usual
-        FROM (SELECT *, (coalesce(status_code, 0) // 100 = 4)::INT AS refused FROM spans WHERE entry) GROUP BY ALL),
-    refused AS (FROM spans WHERE entry AND NOT error AND status_code // 100 = 4),
+    WITH RECURSIVE served AS (
+        -- A refusal in gRPC has no status, and only its caller marks it.
+        SELECT s.*, if(s.status_code > 0, s.status_code // 100 = 4, c.error IS true) AS is_refused
+        FROM spans s LEFT JOIN spans c ON c.id = s.parent AND c.kind = 'client' WHERE s.entry),
+    shares AS (
+        SELECT service, operation, weighted_avg(if(during, is_refused::INT, NULL), weight) AS share,
+            coalesce(weighted_avg(if(NOT during, is_refused::INT, NULL), weight), 0) AS usual FROM served GROUP BY ALL),
+    refused AS (FROM served WHERE is_refused AND NOT error),
     hidden AS (
         SELECT id, parent, queued FROM refused JOIN shares USING (service, operation)
-        WHERE share >= least(2 * usual, usual + {_MAX_RISE}) AND id IN (
+        WHERE share >= least(2 * usual, usual + {_MIN_REFUSED_RISE}) AND id IN (
             SELECT request FROM spans WHERE {_IS_CALL} AND compared AND NOT entry AND (status_code >= 500
                 OR error AND coalesce(status_code, 0) < 400 AND NOT regexp_matches(message, $rejected)))
         -- Its callers pass it on.

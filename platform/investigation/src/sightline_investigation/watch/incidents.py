@@ -356,7 +356,10 @@ def _replaces(reports: Sequence[Report], known: Cause | None) -> bool:
 def _brings_trigger(report: Report, incident: Incident) -> bool:
     """Whether the known cause now has a sure trigger from before the alerts: a pipeline may report only at its end."""
     known, cause = incident.cause, report.causes[0]
-    if known is None or known.trigger or cause.trigger is None or cause.service != known.service:
+    if known is None or cause.trigger is None or cause.service != known.service:
+        return False
+    # A restart only stands in for the change that has not been reported yet.
+    if known.trigger and known.trigger.kind != "restart":
         return False
     return cause.confidence == "likely" and cause.trigger.at <= min(tracked.alert.since for tracked in incident.alerts)
 
