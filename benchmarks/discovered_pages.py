@@ -9,14 +9,16 @@ saved folders. The exit code is 1 if a fault pages only when every service does.
 
 from __future__ import annotations
 
+import fcntl
 import json
 import multiprocessing
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
-from concurrent.futures import ProcessPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, wait
 from contextlib import ExitStack, closing, redirect_stderr
 from datetime import UTC, datetime
 from functools import partial
@@ -41,7 +43,7 @@ from sightline_local.store import writer
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
 
-HEALTHY_S = 120
+HEALTHY_S = 90
 REAL_S = 150
 RATE = 0.5
 WATCHED_S = 1800
@@ -59,14 +61,15 @@ def push_projects(context: RunContext) -> None:
     """Discover the shop, and push it under both names."""
     environ = {key: value for key, value in os.environ.items() if not key.startswith("DD_")}
     environ["DD_HOST"] = context.ports.url("api")
-    for name in PROJECTS:
-        folder = context.folder / name
-        folder.mkdir()
-        sightline = partial(subprocess.run, cwd=folder, env=environ, check=True, stdout=sys.stderr, stderr=sys.stderr)
-        sightline(command("init", "--discover", "--combine", "--notify=@team", f"--name={name}"))
-        for spec in folder.glob("slos/*.yaml") if name == "every" else ():
-            spec.write_text(spec.read_text().replace("disable: true", "disable: false"))
-        sightline(command("push", "--yes"))
+    every, discovered = (context.folder / name for name in PROJECTS)
+    discovered.mkdir()
+    sightline = partial(subprocess.run, env=environ, check=True, stdout=sys.stderr, stderr=sys.stderr)
+    sightline(command("init", "--discover", "--combine", "--notify=@team", "--name=discovered"), cwd=discovered)
+    shutil.copytree(discovered, every)
+    for file in every.rglob("*.yaml"):
+        file.write_text(file.read_text().replace("disable: true", "disable: false").replace("discovered", "every"))
+    for folder in (every, discovered):
+        sightline(command("push", "--yes"), cwd=folder)
 
 
 def run(name: str, folder: Path) -> dict[str, dict[str, float]]:
@@ -75,11 +78,15 @@ def run(name: str, folder: Path) -> dict[str, dict[str, float]]:
     fault = FAULTS[name]
     interrupt = Interrupt()
     interrupt.install()
-    options = ShopOptions(folder, "ddtrace", warm_up_s=HEALTHY_S, simulate_after_s=REAL_S, seed=1, rate=RATE)
+    options = ShopOptions(folder, "ddtrace", warm_up_s=0, simulate_after_s=REAL_S, seed=1, rate=RATE)
     pages: dict[str, dict[str, float]] = {project: {} for project in PROJECTS}
     with ExitStack() as cleanup:
         cleanup.enter_context(redirect_stderr(cleanup.enter_context((folder / f"{name}.log").open("w"))))
-        context, backend = cleanup.enter_context(open_shop(name, options, Console.detect(), interrupt))
+        # Shops that start together can choose the same ports.
+        with (folder / "start.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            context, backend = cleanup.enter_context(open_shop(name, options, Console.detect(), interrupt))
+        interrupt.pause(HEALTHY_S)
         push_projects(context)
         watched = {}
         for monitor in backend.objects.all("monitor"):
@@ -127,7 +134,9 @@ def main(names: tuple[str, ...], jobs: int, save: Path | None) -> None:
     ):
         folder = (save or Path(temporary)).absolute()
         folder.mkdir(parents=True, exist_ok=True)
-        results = list(pool.map(run, names, [folder] * len(names)))
+        runs = [pool.submit(run, name, folder) for name in names]
+        wait(runs)  # one that fails must not cancel the others
+    results = [done.result() for done in runs]
     rows = [(name, *map(describe, pages.values())) for name, pages in zip(names, results, strict=True)]
     print("\n".join(format_table([("FAULT", "EVERY SERVICE PAGES", "AS DISCOVERED"), *rows])))
     sys.exit(any(pages["every"] and not pages["discovered"] for pages in results))

@@ -64,7 +64,7 @@ def name_callees(spans: str, client: str = "service") -> str:
     - `system`, and `store_kind`: `database`, `cache` or `queue`; both NULL for other callees;
     - `address`: without the system's default port, unless the host is `localhost`, which all systems share.
       Drivers omit it without a connection, and in a transaction. It is then the only one that the same `client`, which
-      is a list of columns, has used for that system and database;
+      is a list of columns, has used for that system and database. All clients share a service such as `postgres`;
     - `peer_name`: a store's address, else `peer.service`, else its system; of others `peer.service`, else the address;
     - `aliased`: ddtrace has made the span of a database the entry of a service such as `postgres`, its default;
     - `connects`: see `CONNECTS`.
@@ -79,7 +79,7 @@ def name_callees(spans: str, client: str = "service") -> str:
             ELSE coalesce(address, target.service, if(aliased, service, system)) END AS peer_name,
         opens OR system IS NOT NULL AND (regexp_full_match(name, '{_STORE_CONNECTION}')
             OR regexp_full_match(resource, '{_STORE_CONNECTION}')) IS true AS connects
-    FROM (SELECT *, coalesce(own_address, CASE WHEN system IS NULL THEN NULL
+    FROM (SELECT *, coalesce(own_address, CASE WHEN system IS NULL OR entered THEN NULL
             WHEN min(own_address) OVER used = max(own_address) OVER used AND target.database_name IS NULL
                 THEN min(own_address) OVER used
             WHEN min(own_address) OVER same = max(own_address) OVER same AND target.database_name IS NOT NULL
