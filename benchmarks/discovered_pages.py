@@ -92,10 +92,10 @@ def run(name: str, folder: Path) -> dict[str, dict[str, float]]:
         for monitor in backend.objects.all("monitor"):
             tags = dict(tag.partition(":")[::2] for tag in monitor["tags"])
             project = re.sub("-.*", "", tags["sightline_project"])
-            if project in pages and tags.get("severity") == "page" and "part" not in tags:
+            if project not in pages or tags.get("severity") != "page":
+                backend.objects.delete("monitor", str(monitor["id"]))  # simulating them would take minutes
+            elif "part" not in tags:
                 watched[monitor["id"]] = project, tags["slo"]
-            elif project not in pages:
-                backend.objects.delete("monitor", str(monitor["id"]))
         scratch = cleanup.enter_context(closing(Database(context.folder / "simulation.sqlite")))
         source = ShopSource(context, backend, scratch, REAL_S)
         actions = direct_to_shop(ActionRunner(context.folder, {}, os.environ), context)
