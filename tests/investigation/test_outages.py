@@ -125,6 +125,7 @@ def test_the_rest_of_the_trace_decides(after, expected):
         "after a refusal by gRPC that hides one": (
             HEALTHY, book(seats(query(error=REFUSED), status=None) | {"error": "code = Unauthenticated"}, status=401), 1
         ),
+        "or an unknown host": (HEALTHY, book(unsent("getaddrinfo ENOTFOUND seats"), status=401), 1),
         "a 404 after an empty result": (HEALTHY, book(query("booking", error="sql: no rows"), status=404), 0),
         "a 409 after a conflict": (HEALTHY, book(query("booking", error="duplicate key value"), status=409), 0),
         "a 404 that is passed on": (HEALTHY, book(seats(status=404), status=404), 0),
@@ -153,6 +154,12 @@ def test_the_impact_and_its_chart_count_the_completed_spans(before, after, faile
 )
 def test_the_impact_names_what_is_no_failure(after, impact):
     assert summarize(investigate(after)).impact == impact
+
+
+def test_a_service_whose_caller_gives_up_early_is_not_called_well():
+    after = book(unsent(CANCELLED), status=500, seen={"error": DEADLINE, "status_code": None, "timeout": 3})
+    assert name_answer(investigate(after, service="booking")) == "unknown"
+    assert name_answer(investigate(after)).startswith("edge gives up on booking sooner")
 
 
 @pytest.mark.parametrize("seen", [{"status_code": 500}, {"status_code": None, "error": "EOF"}])

@@ -61,15 +61,16 @@ def describe_impact(impact: Impact) -> str:
     if not after.count:
         return f"no requests ({rate})"
     parts = [f"failed {format_change(_share_failed(before), after.errors / after.count, 'ratio')}"]
-    for name, outcome in (("4xx", describe_rise(impact, "refused")), ("given up", describe_rise(impact, "abandoned"))):
-        if outcome:
-            parts.append(f"{name} {outcome.replace(' to ', ' → ')}")
+    if refused := describe_rise(impact, "refused", " → "):
+        parts.append(f"4xx {refused}")
+    if abandoned := describe_rise(impact, "abandoned", " → "):
+        parts.append(f"given up {abandoned}")
     if after.latency_ms is not None:
         parts.append(f"mean {format_change(before.latency_ms if before else None, after.latency_ms, 'ms')}")
     return ", ".join([*parts, rate])
 
 
-def describe_rise(impact: Impact, outcome: Literal["refused", "abandoned"]) -> str:
+def describe_rise(impact: Impact, outcome: Literal["refused", "abandoned"], separator: str = " to ") -> str:
     """Return `0 % to 55 %` if the share of an outcome has at least doubled, and is worth a mention; else nothing."""
     before, after = impact.before, impact.after
     if before is None or not before.count or not after.count:
@@ -78,7 +79,7 @@ def describe_rise(impact: Impact, outcome: Literal["refused", "abandoned"]) -> s
     share = getattr(after, outcome) / after.count
     if share < max(2 * usual, usual + _MIN_RISES[outcome]):
         return ""
-    return f"{format_value(usual, 'ratio')} to {format_value(share, 'ratio')}"
+    return separator.join(format_value(value, "ratio") for value in (usual, share))
 
 
 def describe_shares(tag: TagValue) -> str:

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_investigation.error_texts import ABORTED, CANCELLED, REJECTED, TIMED_OUT
+from sightline_investigation.error_texts import ABORTED, CANCELLED, REJECTED, TIMED_OUT, UNREACHABLE
 from sightline_investigation.spans.duckdb_tables import MS
 
 if TYPE_CHECKING:
@@ -76,7 +76,7 @@ WHERE request NOT IN (SELECT request FROM failed ANTI JOIN excused USING (id) WH
 
 UPDATE spans SET error = false, status_code = NULL WHERE request IN (SELECT request FROM spared);
 
-UPDATE spans SET abandoned = true WHERE id IN (SELECT request FROM spared WHERE in_root);
+UPDATE spans SET abandoned = true WHERE id IN (SELECT request FROM spared EXCEPT SELECT id FROM failed WHERE late);
 
 ALTER TABLE spans ADD COLUMN compared BOOLEAN DEFAULT true;
 
@@ -103,7 +103,8 @@ UPDATE spans SET error = true WHERE id IN (
         SELECT id, parent, queued FROM refused JOIN shares USING (service, operation)
         WHERE share >= least(2 * usual, usual + {_MIN_REFUSED_RISE}) AND id IN (
             SELECT request FROM spans WHERE {_IS_CALL} AND compared AND NOT entry AND (status_code >= 500
-                OR error AND coalesce(status_code, 0) < 400 AND NOT regexp_matches(message, $rejected)))
+                OR error AND coalesce(status_code, 0) < 400
+                AND (regexp_matches(message, $unreachable) OR NOT regexp_matches(message, $rejected))))
         -- Its callers pass it on.
         UNION SELECT r.id, r.parent, r.queued FROM hidden h JOIN spans c ON c.id = h.parent
         JOIN refused r ON r.id = c.request WHERE NOT h.queued)
@@ -119,7 +120,7 @@ FROM spans WHERE entry AND during IS NOT NULL GROUP BY ALL
 def complete_spans(sample: Database) -> dict[tuple[str, bool], tuple[float, float, float]]:
     """Correct `spans`. Return by service and `during` how many more requests failed, were abandoned, and have a 4xx."""
     for script in (_STATUSES, _CANCELLATIONS, _REFUSALS):
-        sample.run(script, cancelled=CANCELLED, rejected=REJECTED)
+        sample.run(script, cancelled=CANCELLED, rejected=REJECTED, unreachable=UNREACHABLE)
     corrections = {(row[0], row[1]): row[2:] for row in sample.rows(_CORRECTIONS)}
     sample.rows("UPDATE spans SET during = NULL, counted = false WHERE NOT compared")
     return corrections
