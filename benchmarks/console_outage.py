@@ -40,7 +40,9 @@ VISIBLE_AT = """selector => new Promise(resolve => {
 
 def call(backend: Backend, path: str, body: object = None) -> Any:
     data = None if body is None else json.dumps(body).encode()
-    request = urllib.request.Request(f"http://127.0.0.1:{backend.api}{path}", data, {"content-type": "application/json"})
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{backend.api}{path}", data, {"content-type": "application/json"}
+    )
     with urllib.request.urlopen(request) as answer:  # noqa: S310 - the address is made above
         return json.load(answer)
 
