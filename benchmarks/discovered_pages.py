@@ -3,8 +3,8 @@
     python benchmarks/discovered_pages.py [--jobs N] [--save DIR] [NAME]...
 
 Each fault gets a shop, to which the project is pushed twice: as it was written, and with a page for every service.
-After the fault's first minutes, its rates go on for half an hour on the simulated clock. `investigate.py --drills` reads the
-saved folders. The exit code is 1 if a fault pages only when every service does.
+After the fault's first minutes, its rates go on for half an hour on the simulated clock.
+`investigate.py --drills` reads the saved folders. The exit code is 1 if a fault pages only when every service does.
 """
 
 from __future__ import annotations
