@@ -188,6 +188,11 @@ def test_the_restart_of_another_service_is_only_nearby():
     assert (report.causes[0].trigger, [change.kind for change in report.nearby_changes]) == (None, ["restart"])
 
 
+def test_a_restart_without_a_symptom_is_no_trigger():
+    report = investigate(book(seats(query(), pod="b")))
+    assert [(cause.service, cause.trigger) for cause in report.causes] == [("seats", None)]
+
+
 def on_pods(first, second):
     """Return traffic in which two pods of `booking` fail this many of ten requests."""
     return lambda number: book(

@@ -174,7 +174,8 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     load = comparison.attribution.facts.loads.get(name)
     is_store = kind in {"database", "cache"}
     trigger = cause.trigger if cause.share else _find_trigger(comparison, listed[0].finding)
-    if trigger is None and (trigger := _find_restart(comparison, listed[0].finding)):
+    # Without a symptom, a restart is more often routine.
+    if cause.share and trigger is None and (trigger := _find_restart(comparison, listed[0].finding)):
         cause = replace(cause, confidence="possible")
     released = [trigger.service] if trigger and trigger.kind == "release" else []
     # A place is its own tag, and what does not answer has none.
