@@ -337,7 +337,7 @@ def test_one_pod_whose_calls_fail_is_the_fault_of_its_service():
     (cause,) = investigate(lambda n: visit(n, broken=False), lambda n: visit(n, n % 3 == 1)).causes
     assert (cause.service, cause.action) == (
         "web",
-        "Take web-1 out of service; the other instances of web are less affected.",
+        "Take web-1 out of service; web has other instances that are healthy.",
     )
     assert {tag.service for tag in cause.tags} == {"web"}
 
