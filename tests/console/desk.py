@@ -15,6 +15,21 @@ if TYPE_CHECKING:
 
 DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
 DEADLINE_MS = DEADLINE_S * 1000
+_NOTE_CLIPPED_LABELS = """{
+  window.clipped = [];
+  const { fillText, clearRect } = CanvasRenderingContext2D.prototype;
+  CanvasRenderingContext2D.prototype.clearRect = function (...box) {
+    window.clipped = window.clipped.filter(([canvas]) => canvas !== this.canvas);
+    clearRect.apply(this, box);
+  };
+  CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
+    const size = this.measureText(text);
+    if (x < size.actualBoundingBoxLeft || x + size.actualBoundingBoxRight > this.canvas.width
+        || y < size.actualBoundingBoxAscent || y + size.actualBoundingBoxDescent > this.canvas.height)
+      window.clipped.push([this.canvas, text]);
+    fillText.call(this, text, x, y);
+  };
+}"""
 
 
 class Desk:
@@ -26,6 +41,7 @@ class Desk:
         self._context = browser.new_context(timezone_id="UTC", locale="en-GB")
         # Only the date stands still: timers run, and `page.clock.run_for` fires them early.
         self._context.clock.set_fixed_time(NOW)
+        self._context.add_init_script(_NOTE_CLIPPED_LABELS)
         self.page = self._context.new_page()
         self.page.set_default_timeout(DEADLINE_MS)
         self.page.on("console", self._note)
@@ -61,6 +77,10 @@ class Desk:
         """Return an attribute of what has the focus."""
         found = self.page.evaluate("name => document.activeElement.getAttribute(name)", name)
         return None if found is None else str(found)
+
+    def list_clipped_labels(self) -> list[str]:
+        """Return the labels of charts that reach beyond their canvas."""
+        return self.page.evaluate("clipped.map(([, label]) => label)")
 
     def close(self) -> None:
         # An answer that is still being fetched would fail the next test.

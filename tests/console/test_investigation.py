@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
+from sightline_investigation.model import Chart
 from sightline_investigation.output.json_fields import to_fields
-from tests.console.desk import PHONE
+from tests.console.desk import DESKTOP, PHONE
 from tests.investigation.test_output import build_report
 
 pytestmark = pytest.mark.browser
@@ -117,3 +118,16 @@ def test_a_paging_slo_leads_with_that(desk, world):
     desk.visit(f"slos/{world.slo}")
     expect(desk.page.locator(".headline .badge").first).to_contain_text("Paging")
     expect(desk.page.locator(".headline")).not_to_contain_text("Met")
+
+
+@pytest.mark.parametrize("size", [PHONE, DESKTOP])
+def test_charts_do_not_clip_their_labels(desk, size):
+    """The last tick is at the right edge and has seconds, and the units have wide letters."""
+    report = build_report("db", "")
+    charts = tuple(
+        Chart(unit, unit, 1_800_000_000_000, 5000, (0, *[top] * 12))
+        for unit, top in (("ms", 900), ("ratio", 0.0009), ("per_request", 9000), ("bytes", 900 * 2**20))
+    )
+    show(desk, replace(report, causes=(replace(report.causes[0], charts=charts),)), size)
+    expect(desk.page.locator(".cause canvas")).to_have_count(4)
+    assert desk.list_clipped_labels() == []

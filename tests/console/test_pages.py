@@ -27,21 +27,6 @@ FIND_CUT_OFF = """() => [...document.querySelectorAll('body *')].filter(element 
     && style.overflowX !== 'visible' && style.textOverflow !== 'ellipsis'
     && !element.previousElementSibling?.matches('.scroll-hint');
 }).map(element => element.outerHTML.slice(0, 120))"""
-NOTE_CLIPPED_LABELS = """{
-  window.clipped = [];
-  const { fillText, clearRect } = CanvasRenderingContext2D.prototype;
-  CanvasRenderingContext2D.prototype.clearRect = function (...box) {
-    window.clipped = window.clipped.filter(([canvas]) => canvas !== this.canvas);
-    clearRect.apply(this, box);
-  };
-  CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
-    const size = this.measureText(text);
-    if (x < size.actualBoundingBoxLeft || x + size.actualBoundingBoxRight > this.canvas.width
-        || y < size.actualBoundingBoxAscent || y + size.actualBoundingBoxDescent > this.canvas.height)
-      window.clipped.push([this.canvas, text]);
-    fillText.call(this, text, x, y);
-  };
-}"""
 PAGES = {
     "overview": ("", "storefront"),
     "service": ("services/payments", "POST /v1/payments"),
@@ -83,7 +68,6 @@ def _place(world: World, name: str) -> str:
 
 def _open(desk, name, size, theme):
     """Open a page: its text is there, and nothing is wider than the screen or cut off without a hint."""
-    desk.page.add_init_script(NOTE_CLIPPED_LABELS)
     desk.visit(_place(desk.world, name), size, theme)
     desk.page.get_by_text(PAGES[name][1]).first.wait_for(state="attached")
     assert desk.page.evaluate("document.documentElement.dataset.theme") == theme
@@ -91,7 +75,7 @@ def _open(desk, name, size, theme):
     assert desk.page.evaluate("document.querySelectorAll('h1').length") == 1
     wait_until(lambda: desk.page.title().endswith("Sightline"))
     assert desk.page.evaluate(FIND_CUT_OFF) == []
-    assert desk.page.evaluate("clipped.map(([, label]) => label)") == []
+    assert desk.list_clipped_labels() == []
 
 
 @pytest.mark.parametrize("name", PAGES)

@@ -48,6 +48,13 @@ export interface ChartProps {
 }
 
 const FONT = "11px system-ui, sans-serif";
+const ruler = document.createElement("canvas").getContext("2d");
+
+function measureWidth(label: string): number {
+  if (!ruler) return 0;
+  ruler.font = FONT;
+  return Math.ceil(ruler.measureText(label).width);
+}
 
 export function options(latest: { current: ChartProps }, width: number, at: { value: number | null }): uPlot.Options {
   const style = getComputedStyle(document.documentElement);
@@ -59,7 +66,8 @@ export function options(latest: { current: ChartProps }, width: number, at: { va
   return {
     width,
     height: props.height ?? 180,
-    padding: [8, 18, 0, 0],
+    // The last label of the time axis may be centred on the right edge.
+    padding: [8, measureWidth("00:00:00") / 2 + 2, 0, 0],
     legend: { show: false },
     cursor: {
       sync: { key: "page", setSeries: false },
@@ -91,7 +99,7 @@ export function options(latest: { current: ChartProps }, width: number, at: { va
       },
       {
         ...axis,
-        size: (_plot, labels) => 14 + 6.6 * Math.max(4, ...(labels ?? []).map((label) => label.length)),
+        size: (_plot, labels) => 12 + Math.max(28, ...(labels ?? []).map(measureWidth)),
         values: (_plot, splits) => splits.map((each) => latest.current.show(each)),
       },
     ],
