@@ -77,7 +77,7 @@ def test_an_incident_shows_its_latest_error_beside_the_first(desk):
         cause["latest"] = {**cause, "log": None, "error": "BuildError: no route", "trace_id": "abc"}
         route.fulfill(json=body)
 
-    desk.page.route("**/api/local/v1/incidents*", add_latest)
+    desk.page.route("**/api/local/v1/incidents", add_latest)
     desk.visit("")
     expect(desk.page.locator(".cause blockquote")).to_contain_text([CAUSE, "BuildError: no route"])
     expect(desk.page.get_by_role("link", name="Logs of the trace").last).to_have_attribute(

@@ -31,7 +31,7 @@ export function SlosPage(): JSX.Element {
   );
 }
 
-/** All SLOs, those with alerts and the least budget first. */
+/** All SLOs, those that page first, and then those with alerts and the least budget. */
 export function SloTable({ rows, limit, empty }: { rows: SloRow[]; limit: number; empty: boolean }): JSX.Element {
   if (empty) {
     return (
@@ -43,7 +43,10 @@ export function SloTable({ rows, limit, empty }: { rows: SloRow[]; limit: number
   const urgent = (row: SloRow): number => (row.alerting.length > 0 ? -1000 : 0) + (row.budget_remaining ?? 500);
   if (rows.length === 0) return <Empty title="No SLO matches the filter" />;
   return (
-    <Limited items={rows.toSorted((one, other) => urgent(one) - urgent(other))} limit={limit}>
+    <Limited
+      items={rows.toSorted((one, other) => +other.paging - +one.paging || urgent(one) - urgent(other))}
+      limit={limit}
+    >
       {(shown) => <Rows rows={shown} />}
     </Limited>
   );
