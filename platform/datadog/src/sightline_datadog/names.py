@@ -47,6 +47,11 @@ def normalize_tag_value(value: str) -> str:
     return _rewrite(value, begins_with_letter=False)
 
 
+def normalize_resource(resource: str) -> str:
+    """Return a span's resource as the tag `resource_name` of trace metrics spells it."""
+    return normalize_tag(f"r:{resource}")[2:]
+
+
 @lru_cache(maxsize=65536)
 def normalize_metric(name: str) -> str:
     """Return the name of a metric as it is stored: `queue size/max` is `queue_size_max`. Case is kept.

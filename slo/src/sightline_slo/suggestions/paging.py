@@ -12,8 +12,9 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_datadog.names import normalize_resource
 from sightline_slo.suggestions.objectives import HEADROOM
-from sightline_slo.suggestions.trace_samples import TraceReader, normalize_resource
+from sightline_slo.suggestions.trace_samples import TraceReader
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -110,7 +111,7 @@ class _Judge:
             return None
         # No roots prove something only if the same search finds those of a caller.
         if not any(any(self._list_roots(source)) for source in sources):
-            raise UnprovenError("no indexed span shows where the traces of its callers begin")
+            raise UnprovenError("no root spans of its callers are indexed")
         own = self._sample(service)
         if len(own) < MIN_SAMPLE:
             raise UnprovenError(f"fewer than {MIN_SAMPLE} of its requests are indexed")

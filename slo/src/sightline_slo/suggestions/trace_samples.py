@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from sightline_datadog.names import normalize_service, normalize_tag
+from sightline_datadog.names import normalize_resource, normalize_service
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_slo.suggestions.api import AGGREGATE_PATH, DEPENDENCIES_PATH, Api, RequestError
 from sightline_slo.suggestions.discovery import ACTIVE_S
@@ -46,11 +46,6 @@ class Roots(NamedTuple):
     others: list[str]
 
 
-def normalize_resource(resource: str) -> str:
-    """Return a span's resource as the tag `resource_name` of trace metrics spells it."""
-    return normalize_tag(f"r:{resource}")[2:]
-
-
 @dataclass(slots=True)
 class TraceReader:
     """Reads the last week of an environment."""
@@ -75,7 +70,7 @@ class TraceReader:
     def list_roots(self, service: str) -> Roots:
         """Return the resources that are not called by another traced service."""
         fields = {
-            "filter": self._build_search([service], "@_trace_root:1", 0)["filter"],
+            "filter": self._build_search([service], "@_trace_root:1", 0, _EXPORT_DELAY_S)["filter"],
             "compute": [{"aggregation": "count"}],
             "group_by": [{"facet": "resource_name", "limit": _SAMPLE}],
         }
@@ -89,23 +84,23 @@ class TraceReader:
 
     def sample(self, service: str, excluded: Collection[str]) -> list[Request]:
         """Return the newest requests of a service, except those for some resources."""
-        return self._search([service], f"-resource_name:{_join(excluded)}" if excluded else "", _SAMPLE)
+        terms = f"-resource_name:{_join(excluded)}" if excluded else ""
+        return self._search([service], terms, _SAMPLE, _EXPORT_DELAY_S)
 
     def find_in_traces(self, requests: Sequence[Request], services: Sequence[str]) -> list[Request]:
         """Return the requests of services in the traces of some others; beyond a thousand, the newest."""
         traces = sorted({request.trace for request in requests})
-        return self._search(services, f"trace_id:{_join(traces)}", _MAX_PAGE) if traces else []
+        return self._search(services, f"trace_id:{_join(traces)}", _MAX_PAGE, 0) if traces else []
 
-    def _build_search(self, services: Iterable[str], terms: str, limit: int) -> dict[str, Any]:
+    def _build_search(self, services: Iterable[str], terms: str, limit: int, delay_s: int) -> dict[str, Any]:
         query = f"env:{escape_value(self.env)} service:{_join(services)} {_REQUESTS} {terms}".rstrip()
-        end = self.api.now if terms.startswith("trace_id:") else self.api.now - _EXPORT_DELAY_S
-        return build_request(query, (self.api.now - ACTIVE_S) * 1000, end * 1000, limit)
+        return build_request(query, (self.api.now - ACTIVE_S) * 1000, (self.api.now - delay_s) * 1000, limit)
 
-    def _search(self, services: Iterable[str], terms: str, limit: int) -> list[Request]:
+    def _search(self, services: Iterable[str], terms: str, limit: int, delay_s: int) -> list[Request]:
         self._searches += 1
         if self._searches > MAX_SEARCHES:
-            raise RequestError(f"more than {MAX_SEARCHES} searches of spans would be needed")
-        body = {"data": {"type": "search_request", "attributes": self._build_search(services, terms, limit)}}
+            raise RequestError(f"the limit of {MAX_SEARCHES} span searches is reached")
+        body = {"data": {"type": "search_request", "attributes": self._build_search(services, terms, limit, delay_s)}}
         return self.api.read(SPANS_PATH, lambda found: list(map(_parse_request, found["data"])), body=body)
 
 

@@ -54,12 +54,10 @@ def find_tags(metrics: Metrics, split: Split, change: Change) -> Iterator[TagVal
             # Means do not count slow requests: all of a value's requests are taken as slow, or none.
             bad = hits * [_is_slow(series, split, usual_ms) for series in groups.values()]
         good = np.maximum(hits - bad, 0)
-        last = split.after.stop - 1
-        serving = [
-            (count, failed) for count, failed, own in zip(hits, bad, groups.values(), strict=True) if own.hits[last]
-        ]
-        if key == "host" and not has_healthy_instance(serving):
-            continue
+        if key == "host":
+            is_serving = np.array([series.hits[split.after.stop - 1] > 0 for series in groups.values()], dtype=bool)
+            if not has_healthy_instance(list(zip(hits[is_serving], bad[is_serving], strict=True))):
+                continue
         if bad.any() and good.any():
             bad, good = bad / bad.sum(), good / good.sum()
             best = int((bad - good).argmax())

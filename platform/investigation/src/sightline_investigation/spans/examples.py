@@ -101,6 +101,7 @@ def find_tags(
     baseline, and all other tags within the same routes: many only repeat the route. All requests are those of one
     service, since two differ in every tag: the `cause`, or else the caller with the most bad spans.
     """
+    bad_spans = [span for evidence in listed for span in evidence.spans]
     rows = sample.rows(
         f"WITH listed AS (SELECT request, service, operation FROM spans WHERE id IN {_IDS}), "
         "bad AS (FROM listed WHERE service = (SELECT service FROM listed GROUP BY service "
@@ -112,7 +113,7 @@ def find_tags(
         "AS part FROM spans WHERE entry AND service IN (SELECT service FROM bad)) "
         "SELECT part, operation, version, service, trace_lo, span_id, root FROM compared JOIN roots USING (trace) "
         f"QUALIFY row_number() OVER (PARTITION BY part ORDER BY hash(id), id) <= {_MAX_REQUESTS} ORDER BY id",
-        ids=json.dumps([span for evidence in listed for span in evidence.spans]),
+        ids=json.dumps(bad_spans),
         cause=cause,
     )
     wanted = [row[4:] for row in rows if row[0] in {"bad", "route"}]
@@ -129,7 +130,6 @@ def find_tags(
         *(tag for tag in _compare_tags(parts["bad"], parts["window"]) if tag.key == "resource_name"),
         *_compare_tags(parts["bad"], parts["route"]),
     ]
-    bad_spans = [span for evidence in listed for span in evidence.spans]
     if any(INSTANCE.fullmatch(tag.key) for tag in candidates) and not leaves_healthy_instance(sample, owner, bad_spans):
         candidates = [tag for tag in candidates if not INSTANCE.fullmatch(tag.key)]
     candidates.sort(

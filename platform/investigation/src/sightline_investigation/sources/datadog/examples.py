@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from sightline_datadog.names import normalize_tag
+from sightline_datadog.names import normalize_resource
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_datadog.sites import find_app as find_app  # noqa: PLC0414 - a released name
 from sightline_investigation.actions import add_action
@@ -63,7 +63,7 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     spans = api.read(SPANS, lambda body: [parse_span(span, app) for span in body["data"]], body={"data": search})
     if spans == []:
         api.report(SPANS.signal, f"none that shows the change of {cause.service} is indexed")
-    traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
+    traces = {span.trace_id for span in spans or () if normalize_resource(span.resource) == change.operation}
     # The shortest of nested spans is nearest to the origin.
     span = min(spans or (), key=lambda s: (s.trace_id not in traces, not s.error, s.duration_ms), default=None)
     search = build_search(
