@@ -10,13 +10,15 @@ from sightline_signing.monitoring.metrics import Counts, build_kyverno_options
 from sightline_signing.policy.spec import Admission
 from sightline_signing.predicates import PROVENANCE_TYPES, SUMMARY
 from tests.signing.admission.injector import injector
-from tests.signing.admission.stage import SOURCE
+from tests.signing.admission.stage import SETUPS, SOURCE
 from tests.signing.sign.test_promotion import INDEX, describe
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(600)]
 PROVENANCE = SOURCE | {"runDetails": {"builder": {"id": "https://example.test/builder"}}}
 PROVENANCE["buildDefinition"] = SOURCE["buildDefinition"] | {"buildType": "https://example.test/build"}
 SBOM = {"bomFormat": "CycloneDX", "specVersion": "1.6", "components": [{"type": "library", "name": "left-pad"}]}
+CLUSTER_POLICY_SETUPS = [setup for setup in SETUPS if CLUSTER_POLICY in setup.values[0]]
+NEWER_SETUPS = [setup for setup in SETUPS if "kyverno-next" in setup.values[0]]
 
 
 def write_rule(stage, pattern="shop/*", **fields):
@@ -112,10 +114,9 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("stage", CLUSTER_POLICY_SETUPS, indirect=True, scope="module")
 def test_a_verdict_that_comes_with_a_new_image_is_removed(stage):
-    """Otherwise it would stand whenever the webhook that verifies times out."""
-    if stage.kind == IMAGE_POLICY:
-        pytest.skip("this kind keeps no verdict in the pod")
+    """Otherwise it would stand whenever the webhook that verifies times out. The other kind keeps none in the pod."""
     enforced, _ = stage.install([write_rule(stage)], exempt=["exempt.test/*"])
     forged = {"kyverno.io/verify-images": '{"forged":"pass"}'}
     pod = stage.create_pod(enforced, "exempt.test/a", annotations=forged).expect()
@@ -281,10 +282,9 @@ def test_an_attestation_can_be_enough(stage):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("stage", NEWER_SETUPS, indirect=True, scope="module")
 def test_a_logged_key_needs_its_entry(stage):
-    """The same key without the log is refused."""
-    if stage.version == "1.18.2":
-        pytest.skip("`render` refuses a logged key for this version")
+    """The same key without the log is refused. For the older Kyverno, `render` refuses a logged key."""
     instance, prefix = stage.sigstore, stage.folder / "logged"
     instance.cosign("generate-key-pair", f"--output-key-prefix={prefix}")
     instance.cosign("signing-config", "create", f"--out={prefix}.json")

@@ -34,7 +34,7 @@ MAIN = "refs/heads/main"
 @pytest.fixture
 def checkouts():
     if not CHECKOUTS:
-        pytest.skip("set SIGHTLINE_SIGSTORE_DATA to a folder with sigstore-conformance and slsa-verifier")
+        pytest.skip("optional: set SIGHTLINE_SIGSTORE_DATA to a folder with sigstore-conformance and slsa-verifier")
     return Path(CHECKOUTS)
 
 
