@@ -9,7 +9,6 @@ from sightline_datadog.answers import Complete, Partial, read_answer
 from sightline_datadog.series import Failed
 from sightline_datadog.sync.listing import list_monitors_with_states
 from sightline_datadog.transport_protocol import Answer
-from sightline_investigation.sources.datadog import api as investigation
 from tests.datadog.sync.builders import Api
 
 TIMEOUT = {"data": [], "meta": {"status": "timeout"}}
@@ -33,6 +32,9 @@ def test_only_a_whole_answer_is_complete(status, body, kind):
 
 
 def test_a_search_that_gave_up_is_a_gap_of_an_investigation():
+    investigation = pytest.importorskip(
+        "sightline_investigation.sources.datadog.api", reason="the extra `investigate` is not in this environment"
+    )
     api = investigation.Api(Api({f"POST {LOGS}": TIMEOUT}))
     api.read(investigation.Endpoint(LOGS, "logs", "logs_read_data"), lambda body: body["data"], body={"a": 1})
     assert "incomplete (timeout)" in api.gaps[0].reason
