@@ -188,6 +188,7 @@ def test_only_init_and_the_formats_of_findings_read_the_origin():
 
 @pytest.mark.slow
 def test_the_identifiers_in_signed_files_never_change():
+    pytest.importorskip("trestle", reason="the extra `compliance` is not in this environment")
     from sightline_compliance.evidence.model import OBSERVATION, RUN
     from sightline_compliance.reports.oscal.common import NAMESPACE
     from sightline_signing.provenance.platforms import OTHER_BUILD

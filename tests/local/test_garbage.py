@@ -110,9 +110,11 @@ def test_bodies_with_one_thing_broken_never_break_the_backend(world: World, step
         is_whole(world.backend)
 
 
-@pytest.mark.costly_except("number0")
+@pytest.mark.costly_except("401-digits")
 @pytest.mark.slow
-@pytest.mark.parametrize("number", ["1" + "0" * 400, "-1e999", "1e308", "123456789012345678901234567890"])
+@pytest.mark.parametrize(
+    "number", [pytest.param("1" + "0" * 400, id="401-digits"), "-1e999", "1e308", "123456789012345678901234567890"]
+)
 def test_numbers_beyond_every_type_are_refused_or_kept(world: World, number: str) -> None:
     """Raw JSON numbers in the place of every value of every JSON body."""
     for app, method, path, place, body in world.good():
