@@ -45,7 +45,7 @@ x-build: &build
   network: ${BUILD_NETWORK:-default}
 
 x-tool: &tool
-  build: {<<: *build, args: {EXTRAS: datadog load, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+  build: {<<: *build, args: {EXTRAS: datadog load, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
   working_dir: /data
   mem_limit: 384m
   healthcheck: {disable: true}
@@ -53,7 +53,7 @@ x-tool: &tool
 services:
   storefront:
     <<: *service
-    build: {<<: *build, args: {SERVICE: storefront, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: storefront, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     ports: ["127.0.0.1:${STOREFRONT_PORT:-4300}:4300"]
     environment:
       <<: *environment
@@ -70,7 +70,7 @@ services:
 
   catalog:
     <<: *service
-    build: {<<: *build, args: {SERVICE: catalog, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: catalog, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4301"
@@ -79,7 +79,7 @@ services:
 
   cart:
     <<: *service
-    build: {<<: *build, args: {SERVICE: cart, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: cart, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4302"
@@ -88,7 +88,7 @@ services:
 
   orders:
     <<: *service
-    build: {<<: *build, args: {SERVICE: orders, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: orders, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4303"
@@ -97,7 +97,7 @@ services:
 
   payments:
     <<: *service
-    build: {<<: *build, args: {SERVICE: payments, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: payments, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4304"
@@ -106,7 +106,7 @@ services:
 
   fulfilment:
     <<: *service
-    build: {<<: *build, args: {SERVICE: fulfilment, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {SERVICE: fulfilment, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4305"
@@ -129,7 +129,7 @@ services:
       context: .
       dockerfile: platform/local/Dockerfile
       network: ${BUILD_NETWORK:-default}
-      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}
+      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}
     restart: unless-stopped
     mem_limit: 768m
     # `sightline local serve`, with the shop's history and the page of its faults.
@@ -156,7 +156,7 @@ services:
 
   watcher:
     <<: *tool
-    build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     restart: unless-stopped
     command: ["sightline", "investigate", "--watch", "--source", "local", "--event", "--state", "/data/watch",
               "--listen", "127.0.0.1:4291"]
@@ -191,7 +191,7 @@ services:
       context: .
       dockerfile: synthetics/Dockerfile
       network: ${BUILD_NETWORK:-default}
-      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}
+      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}
     restart: unless-stopped
     mem_limit: 1792m
     stop_grace_period: 60s
@@ -215,7 +215,7 @@ services:
   detector:
     <<: *tool
     profiles: [kafka]
-    build: {<<: *build, args: {EXTRAS: kafka, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
+    build: {<<: *build, args: {EXTRAS: kafka, BASE_IMAGE: "${BASE_IMAGE:-python:3.14-slim}", VERSION: "${VERSION:-}"}}
     restart: unless-stopped
     mem_limit: 1g
     stop_grace_period: 60s

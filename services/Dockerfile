@@ -1,7 +1,7 @@
 # The image of all six services: docker build --build-arg SERVICE=orders -f services/Dockerfile .
 #
 # BASE_IMAGE can be any Debian-like image with Python 3.11+ and its venv module.
-ARG BASE_IMAGE=python:3.11-slim
+ARG BASE_IMAGE=python:3.14-slim
 
 FROM ${BASE_IMAGE} AS build
 # .docker/ca-bundle.crt is an optional CA certificate of a private mirror; COPY needs at least one existing file: LICENSE.

@@ -24,7 +24,10 @@ jobs:
           fetch-depth: 0 # some tests run the code of earlier releases
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: ${{ matrix.python }}
+          # 3.11 is for the lowest versions. The last one is the default.
+          python-version: |
+            3.11
+            ${{ matrix.python }}
       - uses: ./.github/actions/tools
         with:
           cache: ci

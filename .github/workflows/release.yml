@@ -32,9 +32,9 @@ jobs:
       - name: Choose one base image for all builds
         id: inputs
         run: |
-          digest=$(docker buildx imagetools inspect python:3.11-slim --format '{{json .Manifest}}' | jq --exit-status --raw-output .digest)
+          digest=$(docker buildx imagetools inspect python:3.14-slim --format '{{json .Manifest}}' | jq --exit-status --raw-output .digest)
           {
-            echo "base=docker.io/library/python:3.11-slim@$digest"
+            echo "base=docker.io/library/python:3.14-slim@$digest"
             echo "options=--version ${GITHUB_REF_NAME#v} --registry ghcr.io/${GITHUB_REPOSITORY_OWNER,,} --source $GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           } >> "$GITHUB_OUTPUT"
 
@@ -83,10 +83,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
@@ -123,7 +123,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: first
@@ -163,10 +163,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - run: make install tools ARGS="cosign crane"
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0

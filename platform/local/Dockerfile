@@ -1,5 +1,5 @@
 # The local backend with its console: docker build -f platform/local/Dockerfile .
-ARG BASE_IMAGE=python:3.11-slim
+ARG BASE_IMAGE=python:3.14-slim
 
 FROM ${BASE_IMAGE} AS build
 # BuildKit fails if the folder of a pattern is missing, so the folder is a pattern, too.

@@ -9,7 +9,7 @@ runs:
   steps:
     - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - shell: bash
       run: |

@@ -35,7 +35,7 @@ def test_each_finding_in_this_repository_is_accepted_and_each_entry_is_needed():
     accepted = [(name, *risk.problem.split(": ", 1)) for name, result in results.items() for risk in result.exceptions]
     assert {find_acceptance(project, name, where) for name, where, _ in accepted} == set(project.development.accepted)
     assert {(name, text) for name, _, text in accepted} <= {
-        ("base-images", "python:3.11-slim has no digest"),
+        ("base-images", "python:3.14-slim has no digest"),
         ("base-images", "${BASE_IMAGE} is chosen when it is built"),
         ("pinned-actions", "`pip install` takes packages that no hash fixes"),
     }

@@ -6,6 +6,7 @@ from ipaddress import IPv4Network
 import pytest
 
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Key, Role
+from sightline_eks.infrastructure.regions import read_instance_offerings
 from sightline_eks.model.spec import NodeGroup
 from sightline_eks.validation.stack import (
     _check_domains,
@@ -142,6 +143,8 @@ def test_a_private_zone_that_hides_the_repository(repository):
 
 def test_what_a_region_lacks_is_a_warning(monkeypatch):
     """AWS keeps adding types and raises quotas, so rendering goes on."""
+    offered = read_instance_offerings()["ca-west-1"] - {"m7i.large"}
+    monkeypatch.setitem(read_instance_offerings(), "ca-west-1", offered)
     assert list_messages(check_offers, vary("prod", region="ca-west-1")) == [
         "ca-west-1 does not offer m7i.large",
         "CloudFormation cannot create a budget in ca-west-1",

@@ -48,7 +48,8 @@ class Step:
     def values(self, count: int) -> NDArray[np.float64]:
         """Return its values in each of `count` minutes."""
         at = (np.arange(count) + 0.5) / max(count, 1)
-        weight = {"flat": np.zeros(count), "ramp": at, "wave": (1 - np.cos(2 * np.pi * at)) / 2}[self.shape]
+        wave = (1 - np.cos(2 * np.pi * at)) / 2
+        weight: NDArray[np.float64] = {"flat": np.zeros(count), "ramp": at, "wave": wave}[self.shape]
         return self.first + (self.last - self.first) * weight
 
 

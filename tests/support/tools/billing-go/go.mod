@@ -1,6 +1,6 @@
 module sightline.invalid/tools/billing-go
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/DataDog/datadog-go/v5 v5.9.0

@@ -166,7 +166,7 @@ class SignedFile:
 
 def build_observation_statement(observation: Observation) -> Statement:
     """Return the statement. Its first subject is the configuration, and the others are the inputs."""
-    fields = asdict(observation) | {"time": format_timestamp(observation.time)}
+    fields: dict[str, Any] = asdict(observation) | {"time": format_timestamp(observation.time)}
     return Statement(_list_subjects(fields.pop("configuration"), fields.pop("inputs")), OBSERVATION, fields)
 
 
@@ -194,7 +194,7 @@ def read_observation(statement: Statement) -> Observation:
 
 def build_run_statement(run: Run) -> Statement:
     """Return the statement. Its first subject is the configuration, and the others are the observations."""
-    fields = asdict(run) | {"time": format_timestamp(run.time)}
+    fields: dict[str, Any] = asdict(run) | {"time": format_timestamp(run.time)}
     fields["scope"]["declarations"] = [describe_declaration(declaration) for declaration in run.scope.declarations]
     return Statement(_list_subjects(fields.pop("configuration"), fields.pop("observations")), RUN, fields)
 
@@ -222,7 +222,7 @@ def read_run(statement: Statement) -> Run:
 
 def describe_declaration(declared: Declared) -> dict[str, Any]:
     """Return a declaration as JSON values, with `bound` and `planned` only if they are set."""
-    fields = asdict(declared) | {"date": str(declared.date), "expires": str(declared.expires)}
+    fields: dict[str, Any] = asdict(declared) | {"date": str(declared.date), "expires": str(declared.expires)}
     return {name: value for name, value in fields.items() if value or name not in {"bound", "planned"}}
 
 

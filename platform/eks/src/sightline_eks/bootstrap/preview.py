@@ -162,7 +162,7 @@ def _diff(before: Json, after: Json) -> Iterator[FieldChange]:
 
 def _list_parts(manifest: Json) -> Json:
     """Return the parts of an object that an apply can change, by path."""
-    parts = {"data": {}} | {key: value for key, value in manifest.items() if key not in {"metadata", "status"}}
+    parts: Json = {"data": {}} | {key: value for key, value in manifest.items() if key not in {"metadata", "status"}}
     for key, empty in (("labels", {}), ("annotations", {}), ("finalizers", ABSENT)):
         parts[f"metadata.{key}"] = manifest["metadata"].get(key, empty)
     return parts

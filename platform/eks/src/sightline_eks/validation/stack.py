@@ -142,10 +142,11 @@ def _check_types(group: NodeGroup, at: Path) -> Iterator[Problem]:
         yield at, f"a group has at most {_MAX_TYPES} instance types", "remove some"
     first = types[0]
     for index, name in enumerate(types):
-        if (known and name not in known) or not re.fullmatch(r"[a-z0-9-]+\.[a-z0-9-]+", name):
-            yield (*at, index), f"unknown instance type `{name}`", suggestion(name, sorted(known), "write m7i.large")
-        elif obstacle := find_obstacle(name):
+        # First, because cfn-lint drops old types from its list.
+        if obstacle := find_obstacle(name):
             yield (*at, index), f"{name} {obstacle}", "use a newer type, such as m7i.large"
+        elif (known and name not in known) or not re.fullmatch(r"[a-z0-9-]+\.[a-z0-9-]+", name):
+            yield (*at, index), f"unknown instance type `{name}`", suggestion(name, sorted(known), "write m7i.large")
         elif name in types[:index]:
             yield (*at, index), f"duplicate instance type {name}", "remove one"
         elif find_architecture(name) != find_architecture(first):

@@ -69,7 +69,7 @@ class Volumes:
             return False
         served = sum(series.hits.sum() for series in self.metrics.select(service, ["server"]))
         senders = [caller for caller in self.metrics.list_callers(service) if caller not in self.silent]
-        is_consumer = served <= _MAX_SERVED * self.metrics.requests[service].hits.sum()
+        is_consumer = bool(served <= _MAX_SERVED * self.metrics.requests[service].hits.sum())
         return is_consumer and any(self._still_sends(sender, degraded) for sender in senders)
 
     def _explain_silence(self, service: str, degraded: Collection[str]) -> Iterator[Change]:

@@ -166,7 +166,7 @@ def _divide_time(
         amounts[Part("repeats", service, callee)] = repeated
     added = float(((whole.after - whole.usual_after) * whole.weights)[whole.after >= slow_ms].sum())
     shown = sum(max(amounts.get(part, 0), 0) for part in strong)
-    rose = shown >= _MIN_CERTAIN_RISE * (whole.usual_after * whole.weights).sum()
+    rose = shown >= _MIN_CERTAIN_RISE * float((whole.usual_after * whole.weights).sum())
     rose = rose or any(_is_slower(durations, _get_min_rise(question, "latency")) for durations in (whole, *routes))
     if added <= 0 or not rose:
         return None

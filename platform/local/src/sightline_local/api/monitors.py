@@ -131,7 +131,7 @@ class Monitors(Handlers):
             kept = kept[page * size : (page + 1) * size]
         by_monitor = await run_in_threadpool(self._backend.group_states.every, [monitor["id"] for monitor in kept])
         groups = [(body, by_monitor.get(str(body["id"]), {})) for body in kept]
-        listed = [
+        listed: list[dict[str, Any]] = [
             add_overall_state(body, own) | _format_state(body, own, states) | {"matching_downtimes": []}
             for body, own in groups
         ]

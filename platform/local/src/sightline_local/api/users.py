@@ -17,7 +17,7 @@ DETAILED: dict[str, Any] = {
 
 def included() -> list[dict[str, Any]]:
     """Return the `included` of a JSON:API answer that refers to the user."""
-    attributes = {
+    attributes: dict[str, Any] = {
         **AUTHOR,
         "created_at": "2020-01-01T00:00:00+00:00",
         "modified_at": "2020-01-01T00:00:00+00:00",

@@ -173,7 +173,7 @@ def _group(row: sqlite3.Row) -> Group:
 def _group_state(row: sqlite3.Row) -> GroupState:
     memory = json.loads(row["memory"])
     told, muted = memory.get("told"), memory.get("muted")
-    kept = {name: memory[name] for name in _MEMORY if name in memory} | {
+    kept: dict[str, Any] = {name: memory[name] for name in _MEMORY if name in memory} | {
         "told": State(told) if told else None,
         "muted": None if muted is None else float(muted),
     }

@@ -76,8 +76,10 @@ def _list_fields(value: Any) -> dict[str, Any]:
 def _parse_finding(saved: dict[str, Any]) -> Finding:
     chart = saved["chart"] and Chart(**saved["chart"] | {"values": tuple(saved["chart"]["values"])})
     cause = saved["cause"] and Cause(*saved["cause"])
-    return Finding(**saved | {"health": Health(saved["health"]), "chart": chart, "cause": cause})
+    parsed: dict[str, Any] = {"health": Health(saved["health"]), "chart": chart, "cause": cause}
+    return Finding(**saved | parsed)
 
 
 def _parse_replay(saved: dict[str, Any]) -> Replay:
-    return Replay(**saved | {"agreement": Agreement(saved["agreement"])})
+    parsed: dict[str, Any] = {"agreement": Agreement(saved["agreement"])}
+    return Replay(**saved | parsed)

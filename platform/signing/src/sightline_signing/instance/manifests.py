@@ -144,7 +144,7 @@ def _make_ctlog_pod(instance: Instance, generation: int) -> Json:
 
 def make_backup(instance: Instance, log: Server, generation: int) -> Json:
     """Return the CronJob that copies what is new in a log every ten minutes."""
-    job = _make_job(instance, log, generation, BACKUP) | {"activeDeadlineSeconds": 3600}
+    job: Json = _make_job(instance, log, generation, BACKUP) | {"activeDeadlineSeconds": 3600}
     job["template"]["spec"]["affinity"] = join_node(log, generation)
     spec = {"schedule": "*/10 * * * *", "concurrencyPolicy": "Forbid", "jobTemplate": {"spec": job}}
     return build_object("batch/v1", "CronJob", f"backup-{log.name(generation)}", instance.namespace, spec=spec)

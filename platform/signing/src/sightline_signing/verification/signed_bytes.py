@@ -54,7 +54,7 @@ class File(Message):
 
     def __init__(self, path: Path) -> None:
         with open_regular(path) as file:
-            super().__init__(hashlib.file_digest(file, "sha256").digest())  # type: ignore[arg-type]
+            super().__init__(hashlib.file_digest(file, "sha256").digest())  # type: ignore[call-overload]
             self.size = file.tell()
         self._path = path
         self._digests = {"sha256": self.sha256}

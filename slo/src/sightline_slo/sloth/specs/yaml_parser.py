@@ -106,7 +106,7 @@ class _Builder:
         """Whether an unquoted scalar has the tag `!!str`."""
         if node.tag != _STR or isinstance(resolve(node.value), str):
             return False
-        return bool(Resolver().resolve(ScalarNode, node.value, (True, False)) != _STR)  # type: ignore[no-untyped-call]
+        return Resolver().resolve(ScalarNode, node.value, (True, False)) != _STR
 
     def _key(self, node: Node) -> str:
         if not isinstance(node, ScalarNode):
