@@ -32,7 +32,7 @@ def test_plain_ddtrace(tmp_path):
 @pytest.mark.costly
 def test_plain_opentelemetry(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_opentelemetry.py", operation="http.server.request")
-    assert "15 passed" in run.output, run.output
+    assert "17 passed" in run.output, run.output
     assert "forgotten" in run.output
     assert (run.code, run.errors, run.leaked) == (0, "", [])
 

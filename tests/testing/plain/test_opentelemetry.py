@@ -1,17 +1,15 @@
 import logging
 import os
+from importlib.util import find_spec
 from unittest import mock
 
 import pytest
 import responses
 from common_cases import *  # noqa: F403 - its tests and fixtures
 from opentelemetry import context, trace
-from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
 from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 from opentelemetry.instrumentation.flask import FlaskInstrumentor
-from opentelemetry.sdk._logs import LoggerProvider, LoggingHandler
-from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
 from opentelemetry.sdk.metrics import MeterProvider
 from opentelemetry.sdk.metrics.export import PeriodicExportingMetricReader
 from opentelemetry.sdk.resources import Resource
@@ -20,6 +18,16 @@ from opentelemetry.sdk.trace.export import BatchSpanProcessor, SimpleSpanProcess
 from plain_app import app
 
 from sightline_testing import FixtureError
+
+if find_spec("opentelemetry.sdk.logs"):
+    from opentelemetry.exporter.otlp.proto.http.log_exporter import OTLPLogExporter
+    from opentelemetry.instrumentation.logging.handler import LoggingHandler
+    from opentelemetry.sdk.logs import LoggerProvider
+    from opentelemetry.sdk.logs.export import BatchLogRecordProcessor
+else:  # before 1.46
+    from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+    from opentelemetry.sdk._logs import LoggerProvider, LoggingHandler
+    from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
 
 REAL_URL = os.environ["REAL_URL"]
 NEVER_MS = 600_000
@@ -87,3 +95,17 @@ def test_a_record_that_goes_out_by_otlp_counts_once(sightline):
     logger.handlers = [logging.StreamHandler(), LoggingHandler(logger_provider=logs)]
     logger.error("once")
     assert [log.message for log in sightline.logs()] == ["once"]
+
+
+def test_a_record_that_only_goes_out_by_otlp_arrives(sightline):
+    logs = LoggerProvider(Resource({"service.name": "exporting"}))
+    logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter(f"{REAL_URL}/v1/logs"), NEVER_MS))
+    logger = logging.getLogger("only-exported")
+    logger.handlers = [LoggingHandler(logger_provider=logs)]
+    logger.error("sent")
+    assert [log.message for log in sightline.logs("service:exporting")] == ["sent"]
+
+
+def test_a_mocked_log_exporter_is_a_gap(sightline):
+    with mock.patch.object(OTLPLogExporter, "export"), pytest.raises(FixtureError, match="export"):
+        sightline.logs(timeout=0)

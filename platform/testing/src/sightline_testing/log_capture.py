@@ -17,7 +17,11 @@ from weakref import WeakKeyDictionary
 from sightline_testing.patches import ImportWatcher, wrap
 
 _TRACER_LOGGERS = frozenset({"ddtrace", "datadog", "opentelemetry"})
-_OTLP_EXPORTERS = [f"opentelemetry.exporter.otlp.proto.{protocol}._log_exporter" for protocol in ("http", "grpc")]
+_OTLP_EXPORTERS = [
+    f"opentelemetry.exporter.otlp.proto.{protocol}.{module}"
+    for protocol in ("http", "grpc")
+    for module in ("log_exporter", "_log_exporter")
+]
 _STRUCTLOG_METHODS = re.compile("msg|log|debug|info|warn(ing)?|fatal|err(or)?|critical|exception")
 DEFAULT_SERVICE = "python"
 

@@ -17,7 +17,7 @@ _MODULES = {
         r"datadog(\.dogstatsd\..*)?|opentelemetry((\.sdk)?\.metrics|.*\.metric_exporter)\b.*"
         r"|sightline_telemetry\.meters\b.*"
     ),
-    "logs": r"logging|structlog\b.*|sightline_telemetry\.logs|opentelemetry.*\._log_exporter\b.*",
+    "logs": r"logging|structlog\b.*|sightline_telemetry\.logs|opentelemetry.*\._?log_exporter\b.*",
 }
 """The modules of each signal's clients."""
 _PATCHERS = (("unittest.mock", "_patch", "__exit__"), ("pytest", "MonkeyPatch", "undo"))

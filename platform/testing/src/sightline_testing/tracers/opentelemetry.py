@@ -42,10 +42,13 @@ class OpenTelemetry(Library):
         return {
             f"{_EXPORTERS}.http.trace_exporter": partial(self._redirect_http, "OTLPSpanExporter", "traces"),
             f"{_EXPORTERS}.http.metric_exporter": partial(self._redirect_http, "OTLPMetricExporter", "metrics"),
-            f"{_EXPORTERS}.http._log_exporter": partial(self._redirect_http, "OTLPLogExporter", "logs"),
+            f"{_EXPORTERS}.http.log_exporter": partial(self._redirect_http, "OTLPLogExporter", "logs"),
             f"{_EXPORTERS}.grpc.exporter": lambda module: wrap(module.OTLPExporterMixin, "_export", self._export_grpc),
             "opentelemetry.sdk.trace": self._watch_spans,
             "opentelemetry.sdk.metrics": lambda module: self._watch_providers(module.MeterProvider),
+            "opentelemetry.sdk.logs": lambda module: self._watch_providers(module.LoggerProvider),
+            # Their names before version 1.46.
+            f"{_EXPORTERS}.http._log_exporter": partial(self._redirect_http, "OTLPLogExporter", "logs"),
             "opentelemetry.sdk._logs": lambda module: self._watch_providers(module.LoggerProvider),
         }
 
