@@ -27,10 +27,12 @@ def job(number=0):
         telemetry.metrics.count("sightline.journey.runs", 1, RUN)
     return number
 """
+# Short waits, because Python runs no handler during a wait if the signal comes just before it, as it does here.
 STOPPED = f"""{JOB}
 job()
 print("ready", flush=True)
-time.sleep(600)
+while True:
+    time.sleep(0.1)
 """
 GRACEFUL = f"""
 import signal
@@ -90,6 +92,11 @@ if __name__ == "__main__":
         child.kill()
 """
 FORK = """
+import warnings
+
+warnings.filterwarnings("ignore", "This process .* is multi-threaded")
+
+
 def fork_and_wait(in_parent=lambda pid: None, in_child=lambda: None):
     pid = os.fork()
     if pid == 0:

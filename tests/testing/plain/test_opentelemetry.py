@@ -90,7 +90,8 @@ def test_an_address_that_a_module_has_set_is_undone():
 
 def test_a_record_that_goes_out_by_otlp_counts_once(sightline):
     logs = LoggerProvider()
-    logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter(f"{REAL_URL}/v1/logs"), NEVER_MS))
+    exporter = OTLPLogExporter(f"{REAL_URL}/v1/logs")
+    logs.add_log_record_processor(BatchLogRecordProcessor(exporter, schedule_delay_millis=NEVER_MS))
     logger = logging.getLogger("exported")
     logger.handlers = [logging.StreamHandler(), LoggingHandler(logger_provider=logs)]
     logger.error("once")
@@ -99,7 +100,8 @@ def test_a_record_that_goes_out_by_otlp_counts_once(sightline):
 
 def test_a_record_that_only_goes_out_by_otlp_arrives(sightline):
     logs = LoggerProvider(Resource({"service.name": "exporting"}))
-    logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter(f"{REAL_URL}/v1/logs"), NEVER_MS))
+    exporter = OTLPLogExporter(f"{REAL_URL}/v1/logs")
+    logs.add_log_record_processor(BatchLogRecordProcessor(exporter, schedule_delay_millis=NEVER_MS))
     logger = logging.getLogger("only-exported")
     logger.handlers = [LoggingHandler(logger_provider=logs)]
     logger.error("sent")
