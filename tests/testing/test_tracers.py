@@ -71,7 +71,8 @@ def test_ddtrace_run_is_redirected(tmp_path):
 def test_opentelemetry_instrument_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_started_earlier.py", launcher="opentelemetry-instrument")
     assert (run.code, run.leaked) == (0, []), run.output
-    assert "export" not in run.errors
+    # Before pytest starts, the gRPC exporter remarks on the path in the machine's own variable.
+    assert not [line for line in run.errors.splitlines() if "export" in line and not line.startswith("Endpoint path")]
 
 
 @pytest.mark.costly
