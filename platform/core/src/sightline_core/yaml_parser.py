@@ -80,6 +80,7 @@ class _Lines:
         return line, before + mark.column + 1
 
 
+_TOO_LARGE = "too many nested or repeated values"
 _MAX_LIBYAML_DEPTH = 5_000
 _BRACKETS = re.compile(r"[\[\]{}]")
 
@@ -100,7 +101,7 @@ def _check_depth(text: str, file: str, lines: _Lines) -> None:
         if depth > _MAX_LIBYAML_DEPTH:
             mark: Any = event.start_mark
             line, column = lines.at(mark) if mark else (1, 1)
-            raise _TooLargeError("too many nested or repeated values", Span(file, line, column, line, column + 1))
+            raise _TooLargeError(_TOO_LARGE, Span(file, line, column, line, column + 1))
 
 
 def _may_be_deep(text: str) -> bool:
@@ -162,7 +163,7 @@ class _Builder:
         # Aliases can make a small file expand without end ("billion laughs").
         expands = self._count > _MAX_UNCHECKED_NODES and self._count > _MAX_EXPANSION * len(self._written)
         if len(above) > MAX_DEPTH or self._count > MAX_NODES or expands or id(node) in above:
-            raise _TooLargeError("too many nested or repeated values", self._span(node))
+            raise _TooLargeError(_TOO_LARGE, self._span(node))
 
     def _report(self, code: str, message: str, node: yaml.Node, **more: Any) -> None:
         self.findings.append(Diagnostic(code, Severity.ERROR, message, self._span(node), url=page(code), **more))
@@ -223,12 +224,15 @@ class _Builder:
 def _syntax_error(error: yaml.MarkedYAMLError, text: str, file: str, lines: _Lines) -> Diagnostic:
     mark = locate_syntax_error(error)
     line, column = lines.at(mark) if mark else (1, 1)
+    span = Span(file, line, column, line, column + 1)
     problem = error.problem or error.context or "unreadable"
+    if "maximum nesting depth" in problem:  # libyaml's own limit, since 0.2.6
+        return Diagnostic.error(BAD_VALUE, _TOO_LARGE, span)
     return Diagnostic(
         SYNTAX,
         Severity.ERROR,
         "invalid YAML",
-        Span(file, line, column, line, column + 1),
+        span,
         problem.strip(),
         help=explain_syntax_error(text, line, error),
         url=page(SYNTAX),
