@@ -17,6 +17,8 @@ from typing import IO, Any, cast
 _MIB = 1024**2
 _MAX_LISTING_BYTES = 32 * _MIB
 """The limit for the names of all members, each with 150 bytes more: about 150,000 members."""
+_MAX_HEADER_BYTES = _MIB // 2
+"""Less than 1 MiB, because newer versions of `tarfile` read a larger header in pieces of that size."""
 _MAX_EXPANSION_RATIO = 200
 """How many times larger than the archive its content may be."""
 
@@ -118,7 +120,7 @@ def _read_zip(file: IO[bytes], hasher: _Hasher) -> Iterator[tuple[str, Member]]:
 
 
 def _read_tar(file: IO[bytes] | gzip.GzipFile, hasher: _Hasher) -> Iterator[tuple[str, Member]]:
-    with tarfile.open(fileobj=cast("IO[bytes]", _ShortReads(file, _MIB)), mode="r:") as archive:
+    with tarfile.open(fileobj=cast("IO[bytes]", _ShortReads(file, _MAX_HEADER_BYTES)), mode="r:") as archive:
         while (info := archive.next()) is not None:
             archive.members.clear()  # type: ignore[attr-defined]  # it would keep every header
             if info.isreg() and (opened := archive.extractfile(info)):
