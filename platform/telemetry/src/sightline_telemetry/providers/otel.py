@@ -263,7 +263,7 @@ class OtelTracing(OtelContext):
         from sightline_telemetry.providers.otel_sql import SummaryTracer
 
         usage = self._no_metrics.get_meter("sightline_telemetry").create_up_down_counter("db.client.connections.usage")
-        SummaryTracer(self._provider.get_tracer("sightline_telemetry.sqlalchemy"), engine, usage)  # type: ignore[no-untyped-call]  # as above
+        SummaryTracer(self._provider.get_tracer("sightline_telemetry.sqlalchemy"), engine, usage)
 
         @around(engine, "raw_connection")
         def connect(original: Any) -> Any:

@@ -41,6 +41,10 @@ def summarise(statement: str) -> str:
 class SummaryTracer(EngineTracer):
     """The tracer of the SQLAlchemy instrumentation, with the summary as span name and `db.query.summary`."""
 
+    def __init__(self, tracer: Any, engine: Any, connections_usage: Any, *options: Any, **named: Any) -> None:
+        # Newer versions have renamed the third argument.
+        super().__init__(tracer, engine, connections_usage, *options, **named)  # type: ignore[no-untyped-call]
+
     def _before_cur_exec(self, conn: Any, cursor: Any, statement: Any, params: Any, *rest: Any) -> Any:
         if not is_instrumentation_enabled():  # older versions do not check this
             return statement, params
