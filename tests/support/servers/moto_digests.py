@@ -23,16 +23,16 @@ def main() -> None:
 
     sign_message = KmsResponse.sign
 
-    def sign(self: Any) -> str:
+    def sign(self: Any) -> Any:
         # moto checks the key and the algorithm.
-        answer, asked = json.loads(sign_message(self)), json.loads(self.body)
+        answer, asked = sign_message(self), json.loads(self.body)
         if asked.get("MessageType") == "DIGEST" and asked["SigningAlgorithm"] in _HASHES:
             digest, algorithm = base64.b64decode(asked["Message"]), _HASHES[asked["SigningAlgorithm"]]
             if len(digest) != algorithm.digest_size:
                 raise ValidationException(f"Digest is invalid length for algorithm {asked['SigningAlgorithm']}.")
             key = self.kms_backend.describe_key(asked["KeyId"]).private_key.private_key
-            answer["Signature"] = base64.b64encode(key.sign(digest, ec.ECDSA(utils.Prehashed(algorithm)))).decode()
-        return json.dumps(answer)
+            answer.result["Signature"] = key.sign(digest, ec.ECDSA(utils.Prehashed(algorithm)))
+        return answer
 
     setattr(KmsResponse, "sign", sign)  # noqa: B010 - mypy refuses the assignment of a method
     server.main()
