@@ -7,6 +7,7 @@ import signal
 import sqlite3
 from typing import TYPE_CHECKING, Any
 
+import psutil
 import pytest
 
 from tests.support.process import process
@@ -33,6 +34,11 @@ def frozen_in_the_middle(worker: Process, client: Any) -> bool:
     """Stop the worker where it stands; a worker that holds no message at that moment goes on."""
     # A kill at any moment may fall between two batches, when all is acknowledged: then there is nothing to see.
     os.killpg(worker.popen.pid, signal.SIGSTOP)
+    # The signal takes a moment, and Redis may still have to read an acknowledgement that was sent before it.
+    parent = psutil.Process(worker.popen.pid)
+    members = [parent, *parent.children(recursive=True)]
+    wait_until(lambda: all(member.status() == psutil.STATUS_STOPPED for member in members))
+    client.ping()
     if client.xpending("orders.placed", "fulfilment")["pending"]:
         return True
     os.killpg(worker.popen.pid, signal.SIGCONT)
