@@ -98,7 +98,7 @@ def test_invalid_documents(text: str, found: list[tuple[str, int, int]]) -> None
 
 def test_deep_nesting_is_reported() -> None:
     """Instead of a stack overflow."""
-    assert [code for code, _, _ in places("[" * 5000)] == ["CORE001"]
+    assert [code for code, _, _ in places("[" * 5000 + "]" * 5000)] == ["CORE004"]
 
 
 def test_the_suggested_objective_is_valid() -> None:
