@@ -86,7 +86,9 @@ class Estate:
         names = [part.release.chart for part in components_of(env) if part.release and not part.release.local]
         for name in names:
             chart = env.fleet.versions.charts[name]
-            done = helm.run("package", str(self.charts / name), f"--version={chart.version}")
+            version = yaml.safe_load((self.charts / name / "Chart.yaml").read_text())["version"]
+            assert version == chart.version, f"SIGHTLINE_CHARTS has {name} {version}; production uses {chart.version}"
+            done = helm.run("package", str(self.charts / name))
             assert done.returncode == 0, done.stderr
             self._upstream.add(chart.repository.removeprefix("oci://"))
         assert helm.run("repo", "index", ".").returncode == 0
