@@ -56,6 +56,8 @@ def running(command, folder, state, mode, **variables):
         OTEL_SERVICE_NAME="app",
         OTEL_EXPORTER_OTLP_ENDPOINT=state.url,
         OTEL_EXPORTER_OTLP_PROTOCOL="http/protobuf",
+        # As the manual advises. The launcher's handler also warns of the request that Django adds to its records.
+        OTEL_PYTHON_LOG_AUTO_INSTRUMENTATION="false",
         **variables,
     )
     (folder / "log.jsonl").touch()

@@ -37,11 +37,8 @@ def test_each_request_is_counted_traced_and_logged_once(framework, first_import,
     requests = REQUESTS if framework == "flask" else REQUESTS | REFUSED_BY_MIDDLEWARE
     launcher = LAUNCHERS[mode] if launched else ""
     command = f"{launcher} python -m client_suite {framework} {first_import} {' '.join(requests)} /healthz?"
-    variables = {
-        "DD_TRACE_HTTPX_ENABLED": "false",  # its span would replace the header that names the trace
-        "OTEL_PYTHON_DISABLED_INSTRUMENTATIONS": "logging",  # it warns of the request that Django adds to records
-    }
-    with receiver() as state, running(command, tmp_path, state, mode, **variables) as process:
+    # ddtrace's span of httpx would replace the header that names the trace.
+    with receiver() as state, running(command, tmp_path, state, mode, DD_TRACE_HTTPX_ENABLED="false") as process:
         assert process.wait(100) == 0
     lines = read_log(tmp_path, message="sent")
     sent = {line["trace"]: requests[line["path"]] for line in lines if line["path"] in requests}
