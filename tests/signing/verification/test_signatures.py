@@ -178,13 +178,27 @@ def test_a_log_entry_must_have_the_digest_and_the_signer(world, part):
     assert list_errors(world.verify_file(world.make_policy("alice", more=LOGGED), bundles[0])) == ["SIG107"]
 
 
-def test_a_time_counts_only_if_it_is_signed_for_this_signature(world):
-    """Neither another signature's timestamp nor a log time without the log's promise is one."""
-    bundle, other = world.sign("alice", log=2), world.sign("alice", stamp=True)
-    material = bundle["verificationMaterial"]
-    material["timestampVerificationData"] = other["verificationMaterial"]["timestampVerificationData"]
-    material["tlogEntries"][0]["integratedTime"] = str(int(SIGNED.timestamp()))
+def test_a_log_time_counts_only_with_the_promise_of_the_log(world):
+    bundle = world.sign("alice", log=2, stamp=False)
+    bundle["verificationMaterial"]["tlogEntries"][0]["integratedTime"] = str(int(SIGNED.timestamp()))
     assert [claim.time for claim in world.verify_file(world.make_policy("alice"), bundle).claims] == [None]
+
+
+@pytest.mark.parametrize(("signer", "log"), [("alice", 0), ("alice", 1), ("alice", 2), (CI, 1)])
+def test_the_timestamp_of_another_signature_is_refused(world, signer, log):
+    """Also if nothing needs a time, or a log of version 1 has one."""
+    policy = world.make_policy("alice" if signer == "alice" else "ci")
+    bundle, other = (world.sign(signer, log=log, stamp=True) for _ in range(2))
+    assert list_errors(world.verify_file(policy, bundle)) == []
+    field = "timestampVerificationData"
+    bundle["verificationMaterial"][field] = other["verificationMaterial"][field]
+    assert list_errors(world.verify_file(policy, bundle)) == ["SIG108"]
+
+
+def test_the_timestamp_of_an_unknown_authority_only_gives_no_time(world):
+    bundle = world.sign("alice", stamp=True)
+    policy = world.make_policy("alice", root=Authorities().describe())
+    assert [claim.time for claim in world.verify_file(policy, bundle).claims] == [None]
 
 
 def test_a_reusable_workflow_counts_only_for_its_caller(world):

@@ -56,7 +56,7 @@ NO_TIME = Code(
     "SIG108",
     "no verified time",
     "Certificates, `max_age` and `not_after` need a time for which a timestamp authority or a Rekor v1 log of the "
-    "trusted root vouches.",
+    "trusted root vouches. A bundle with the timestamp of another signature is refused even if nothing needs a time.",
     fix="Sign again with a timestamp authority of `sigstore`; for a key, set `log: true` in the policy first.",
 )
 RETIRED = Code(

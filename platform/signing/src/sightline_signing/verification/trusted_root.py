@@ -9,6 +9,7 @@ So its steps are called one by one. Unlike it, they respect the end of `validFor
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import logging
 from contextlib import suppress
@@ -37,6 +38,7 @@ from sigstore_models.trustroot import v1 as trustroot
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.verification import codes
+from sightline_signing.verification.bundles import HASHES
 from sightline_signing.verification.refusals import RefusalError, refusing
 
 if TYPE_CHECKING:
@@ -106,6 +108,15 @@ class Root:
             if result is None:
                 raise ValueError("not verified")
             return result.time
+
+    @staticmethod
+    def is_for_other_signature(timestamp: bytes, signature: bytes) -> bool:
+        """Whether a readable timestamp has the digest of something else, whichever authority made it."""
+        try:
+            digest = decode_timestamp_response(timestamp).tst_info.message_imprint.message
+        except ValueError:
+            return False
+        return all(hashlib.new(name, signature).digest() != digest for name in ("sha1", *HASHES.values()))
 
     def verify_entry(self, entry: LogEntry, times: Sequence[datetime]) -> datetime | None:
         """Verify that a trusted log has the entry, and return the time that the log signed, as Rekor v1 does.
