@@ -135,11 +135,15 @@ function Node({ node, centre, query, onPath }: NodeProps): JSX.Element {
   const isService = node.kind === "service";
   const failed = node.errors + (isService ? node.unanswered : 0);
   const label = `${node.service}: ${plural(node.requests, "request")}, ${plural(node.errors, "error")}${node.unanswered > 0 ? `, ${plural(node.unanswered, "unanswered call")}` : ""}`;
+  const name = node.service.length > LONGEST_NAME ? `${node.service.slice(0, LONGEST_NAME - 1)}…` : node.service;
+  const detail = isService ? `${count(node.requests + node.unanswered)} req` : describe(node);
+  const failures = failed > 0 ? ` ▲ ${count(failed)} failed` : "";
   return (
     <a
       href={link(["services", node.service], query)}
       class={`node${isService ? "" : " peer"}${failed > 0 ? " error" : ""}${onPath ? " on-path" : ""}`}
-      aria-label={label}
+      // Voice control finds a link by its visible text, so the name starts with that (WCAG 2.5.3).
+      aria-label={`${name}: ${detail}${failures}. ${label}`}
     >
       <rect x={x} y={y} width={BOX.width} height={BOX.height} rx={isService ? 8 : 18} />
       <title>{label}</title>
@@ -147,11 +151,11 @@ function Node({ node, centre, query, onPath }: NodeProps): JSX.Element {
         <rect class={`hue${hue(node.service)}`} x={x} y={y + 8} width="4" height={BOX.height - 16} rx="2" />
       )}
       <text x={x + 12} y={y + 21} class="title">
-        {node.service.length > LONGEST_NAME ? `${node.service.slice(0, LONGEST_NAME - 1)}…` : node.service}
+        {name}{" "}
       </text>
       <text x={x + 12} y={y + 39}>
-        {isService ? `${count(node.requests + node.unanswered)} req` : describe(node)}
-        {failed > 0 && <tspan class="bad">{` ▲ ${count(failed)} failed`}</tspan>}
+        {detail}
+        {failures && <tspan class="bad">{failures}</tspan>}
       </text>
     </a>
   );
