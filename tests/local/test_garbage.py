@@ -96,6 +96,8 @@ def test_garbage_bodies_are_rejected_with_a_reason(world: World, name: str) -> N
         pytest.param(1, marks=[pytest.mark.long, pytest.mark.timeout(900)]),
     ],
 )
+# protobuf reads `true` as a number, and warns. Only the tests turn a warning into an exception.
+@pytest.mark.filterwarnings("ignore:Bool value .* will not be acceptable:FutureWarning")
 def test_bodies_with_one_thing_broken_never_break_the_backend(world: World, step: int) -> None:
     """Every part of every good body replaced by every wrong thing, and left out: an answer below 500."""
     for app, method, path, place, body in world.good():
