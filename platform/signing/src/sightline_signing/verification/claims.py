@@ -91,6 +91,7 @@ class ClaimCollector:
             key = self._find_key(bundle, message, certificate)
             signers, witnesses = self._verify_key(bundle, message, key)
             identity, fields = key, {}
+        _refuse_foreign_timestamps(bundle)
         payload = self._read_payload(bundle, message)
         # The earliest, because anybody can add a later timestamp to a signature.
         time = min(witnesses.times, default=None)
@@ -220,11 +221,6 @@ def _verify_witnesses(root: Root | None, bundle: Bundle, message: Message, key: 
         try:
             stamped.append(root.verify_timestamp(timestamp, bundle.legacy_envelope or bundle.signature))
         except RefusalError as error:
-            # An unknown authority only gives no time. Sigstore's conformance suite refuses a bundle with the
-            # timestamp of another signature, but does not cover cosign's older formats.
-            is_legacy = bundle.legacy_envelope is not None or bundle.legacy_payload is not None
-            if not is_legacy and root.is_for_other_signature(timestamp, bundle.signature):
-                raise
             no_time = error.why
     logged = []
     for entry in bundle.entries:
@@ -235,6 +231,16 @@ def _verify_witnesses(root: Root | None, bundle: Bundle, message: Message, key: 
         except RefusalError as error:
             not_logged = error
     return _Witnesses([*stamped, *filter(None, logged)], None if logged else not_logged, no_time)
+
+
+def _refuse_foreign_timestamps(bundle: Bundle) -> None:
+    """Refuse the timestamp of another signature, as Sigstore's conformance suite does. It omits the legacy formats."""
+    if not bundle.timestamps or bundle.legacy_envelope is not None or bundle.legacy_payload is not None:
+        return
+    from sightline_signing.verification.trusted_root import is_for_other_signature
+
+    if any(is_for_other_signature(timestamp, bundle.signature) for timestamp in bundle.timestamps):
+        raise RefusalError(codes.NO_TIME, "has the timestamp of another signature")
 
 
 def _drop_retired(signers: Sequence[TrustedSigner], time: datetime | None, no_time: str) -> tuple[str, ...]:

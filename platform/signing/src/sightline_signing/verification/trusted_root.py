@@ -109,15 +109,6 @@ class Root:
                 raise ValueError("not verified")
             return result.time
 
-    @staticmethod
-    def is_for_other_signature(timestamp: bytes, signature: bytes) -> bool:
-        """Whether a readable timestamp has the digest of something else, whichever authority made it."""
-        try:
-            digest = decode_timestamp_response(timestamp).tst_info.message_imprint.message
-        except ValueError:
-            return False
-        return all(hashlib.new(name, signature).digest() != digest for name in ("sha1", *HASHES.values()))
-
     def verify_entry(self, entry: LogEntry, times: Sequence[datetime]) -> datetime | None:
         """Verify that a trusted log has the entry, and return the time that the log signed, as Rekor v1 does.
 
@@ -174,6 +165,15 @@ class Root:
         steps = _Steps(self._root, [one for ca in valid for one in ca.certificates(allow_expired=True)])
         at = TimestampVerificationResult(TimestampSource.TIMESTAMP_AUTHORITY, time)
         return steps._verify_chain_at_time(certificate, at)
+
+
+def is_for_other_signature(timestamp: bytes, signature: bytes) -> bool:
+    """Whether a readable timestamp has the digest of something else, whichever authority made it."""
+    try:
+        digest = decode_timestamp_response(timestamp).tst_info.message_imprint.message
+    except ValueError:
+        return False
+    return all(hashlib.new(name, signature).digest() != digest for name in ("sha1", *HASHES.values()))
 
 
 @cache
