@@ -42,7 +42,7 @@ def read_names(backend):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("api")
-@pytest.mark.parametrize("commit", ["23fcf26c", "b2428af7"], ids=["0.4.0", "0.5.0"])
+@pytest.mark.parametrize("commit", ["23fcf26c", "b2428af7", "33395463"], ids=["0.4.0", "0.5.0", "0.6.0"])
 def test_a_push_keeps_every_id(cli, backend, tmp_path, commit):
     release = extract_release(commit, tmp_path / "release")
     run_release(release, "init --service billing --env staging --env prod --notify @pagerduty-billing")

@@ -137,6 +137,7 @@ def _read_project():
             "repository": project.repository,
         }
         found[f"{name} servers"] = [env.prometheus for env in project.environments]
+        found[f"{name} rule labels"] = [env.prometheus_rule_labels for env in project.environments]
         found[f"{name} tests"] = {"coverage": project.coverage, "cardinality": project.cardinality}
     drills, findings = read_drills(Path("drills.yaml").read_text(), "drills.yaml")
     assert drills, findings

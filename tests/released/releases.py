@@ -3,7 +3,7 @@
 from pathlib import Path
 
 HERE = Path(__file__).parent
-COMMITS = ("862d970", "5abf7925", "d3369c5d", "23fcf26c", "b2428af7")
+COMMITS = ("862d970", "5abf7925", "d3369c5d", "23fcf26c", "b2428af7", "33395463")
 FOLDERS = (HERE, *(HERE / commit for commit in COMMITS[1:]))
 
 

@@ -137,10 +137,14 @@ def test_the_stored_report_of_an_audit_fits_todays_report(file, tmp_path):
     from sightline_project.health.record import read_time
     from sightline_project.health.replay import Agreement, Replay
 
-    def parse_entry(verdict, findings, replay, **fields):
-        findings = tuple(Finding(Health(row["verdict"]), row["check"], row["evidence"], row["fix"]) for row in findings)
+    def parse_finding(verdict, *, accepted=False, **fields):
+        return Finding(Health(verdict), **fields, is_accepted=accepted)
+
+    def parse_entry(verdict, findings, replay, *, dead_page=False, **fields):
+        fields.pop("status", None)  # the entry derives it
+        findings = tuple(parse_finding(**row) for row in findings)
         replay = replay and Replay(**replay | {"agreement": Agreement(replay["agreement"])})
-        entry = Entry(**fields, findings=findings, replay=replay)
+        entry = Entry(**fields, findings=findings, replay=replay, is_meant_to_page=dead_page)
         assert entry.health == verdict
         return entry
 
@@ -149,7 +153,9 @@ def test_the_stored_report_of_an_audit_fits_todays_report(file, tmp_path):
     entries = [parse_entry(**entry) for entry in data["entries"]]
     services = [Service(**service) for service in data["unwatched_services"]]
     report = Report(data["source"], read_time(data["at"]), entries, services, data["left_out"], data["complete"])
-    assert list(list_differences(stored, json.loads(format_json(report)))) == []
+    written = json.loads(format_json(report))
+    written["data"]["causes"] = data.get("causes")  # they summarise details that the entries do not store
+    assert list(list_differences(stored, written)) == []
     (tmp_path / "audit.json").write_text(json.dumps(stored))
     faulty = {(entry.kind, entry.id) for entry in entries if entry.health.is_fault}
     assert faulty

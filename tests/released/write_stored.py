@@ -231,11 +231,15 @@ def write_detector(out: Path, folder: Path) -> None:
     actor = "arn:aws:iam::111122223333:user/ada"
     calls = [(day, "s3", "ListBuckets") for day in range(1, 6)]
     calls += [(6, "iam", "CreateAccessKey"), (6, "cloudtrail", "StopLogging"), (6, "cloudtrail", "DeleteTrail")]
+    calls += [(6, "config", "PutConfigurationRecorder")]
+    parameters = {"config": {"configurationRecorder": {"name": "default", "recordingGroup": {"allSupported": True}}}}
     common = {"eventVersion": "1.08", "awsRegion": "eu-west-1", "sourceIPAddress": "203.0.113.9"}
     common["userIdentity"] = {"type": "IAMUser", "arn": actor, "accountId": "111122223333", "userName": "ada"}
     with (out / "trail.jsonl").open("w") as log:
         for number, (day, source, name) in enumerate(calls):
             event = {"eventID": f"e{number}", "eventTime": f"2026-03-0{day}T10:0{number}:00Z", "eventName": name}
+            if source in parameters:
+                event["requestParameters"] = parameters[source]
             log.write(json.dumps(event | {"eventSource": f"{source}.amazonaws.com"} | common) + "\n")
     # The state would have the absolute path of a file.
     with chdir(folder), (out / "trail.jsonl").open() as log, mock.patch("sys.stdin", log):

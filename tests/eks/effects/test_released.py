@@ -19,7 +19,7 @@ from tests.eks.fleets import fleet_of
 
 @pytest.mark.known_harm
 @pytest.mark.slow
-@pytest.mark.parametrize("commit", ["d3369c5d", "23fcf26c", "b2428af7"])
+@pytest.mark.parametrize("commit", ["d3369c5d", "23fcf26c", "b2428af7", "33395463"])
 def test_the_released_specs_replace_no_node_and_no_resource(tmp_path, commit):
     released = json.loads(lzma.decompress(Path(__file__).with_name(f"eks-{commit}.json.xz").read_bytes()))
     for path, text in released.items():
