@@ -1,7 +1,5 @@
 """The backend's process, started for a benchmark: `sightline local serve` on free ports."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -4,8 +4,6 @@ Usage: python benchmarks/canary_fleet.py [--releases 400] [--seed 1] [--only TEX
 The method is in docs/development/canary.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import zlib
 from collections import Counter

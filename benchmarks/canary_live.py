@@ -9,8 +9,6 @@ serves for three minutes; then the new one and the command start, and the new on
 it is ready. The exit code is 1 if the command gave no verdict on a release, but not if the aim is missed.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

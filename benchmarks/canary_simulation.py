@@ -4,8 +4,6 @@ Usage: python benchmarks/canary_simulation.py [--rollouts 2000] [--seed 1] [--on
 The method is in docs/development/canary.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import math
 import zlib

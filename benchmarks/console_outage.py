@@ -7,8 +7,6 @@ real one, this watcher asks again as soon as it has its answer. Each time is the
 Chromium until the alert, or the SLO's state, is visible.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import statistics
@@ -18,16 +16,14 @@ import threading
 import time
 import urllib.request
 from collections import defaultdict
+from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from backend import Backend
 from investigate_scale import fill
 from playwright.sync_api import sync_playwright
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 ROUNDS, LOADS = 6, 4
 TAGS = ["service:service-0-0", "env:prod"]

@@ -7,8 +7,6 @@ right, as almost all are on most days. `sightline datadog check` is started anew
 `--before` names the `sightline` of another version; the two take turns.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import tempfile

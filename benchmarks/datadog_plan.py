@@ -9,8 +9,6 @@ timed by the clock on the wall, since they wait; what they compute is told as CP
 widgets each; the one whose diff is measured has 101.
 """
 
-from __future__ import annotations
-
 import argparse
 import copy
 import os
@@ -20,12 +18,13 @@ import tempfile
 import time
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import urllib3
 from backend import Backend
 
 from sightline_core.console import Console
+from sightline_core.plan.diff import FieldChange
 from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.planner import build_plan
@@ -36,9 +35,6 @@ from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.widgets import diff_dashboards
 from sightline_datadog.transport import ClientTransport
-
-if TYPE_CHECKING:
-    from sightline_core.plan.diff import FieldChange
 
 PROJECT = "benchmark"
 MAX_REQUESTS, MAX_S, MAX_DIFF_MS = 15, 5.0, 20.0

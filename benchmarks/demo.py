@@ -3,8 +3,6 @@
 Usage: demo.py [--no-quick]. Memory is the proportional set size of all processes at the end of the run (Linux only).
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

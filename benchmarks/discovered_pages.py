@@ -7,8 +7,6 @@ After the fault's first minutes, its rates go on for half an hour on the simulat
 `investigate.py --drills` reads the saved folders. The exit code is 1 if a fault pages only when every service does.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import multiprocessing
@@ -23,14 +21,13 @@ from contextlib import ExitStack, closing, redirect_stderr
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 from on_call import WRITE_EVERY_S, Fault, list_faults
 
 from sightline_core.console import Console
 from sightline_core.outputs.tables import format_table
-from sightline_demo.context import command
+from sightline_demo.context import RunContext, command
 from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
 from sightline_drills.shop.launcher import direct_to_shop, open_shop
@@ -39,9 +36,6 @@ from sightline_drills.shop.simulation import ShopSource
 from sightline_drills.spec import Action
 from sightline_local.config.database import Database
 from sightline_local.store import writer
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
 
 HEALTHY_S = 90
 REAL_S = 150

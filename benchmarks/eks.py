@@ -6,8 +6,6 @@ Limit: 15 s of wall time for the synthesis.
     python benchmarks/eks.py --rounds 3
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

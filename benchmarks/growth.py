@@ -7,23 +7,19 @@ the modules in `growth_cases/`. Start-up is not counted in growth, which it woul
 The exit code is 1 if a limit is exceeded.
 """
 
-from __future__ import annotations
-
 import argparse
 import pkgutil
 import sys
 import tempfile
+from collections.abc import Callable
 from contextlib import ExitStack
 from importlib import import_module
 from pathlib import Path
 from statistics import fmean
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import growth_cases
 from growth_cases import CaseError, Refusal, Workload
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 FACTOR, MAX_RATIO, MAX_REFUSAL_S = 10, 13, 1.0
 ROUNDS = 3

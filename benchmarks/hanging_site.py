@@ -4,8 +4,6 @@ A runner with the default options serves a pytest suite to the local backend. Af
 answering, and the monitors of `--combine-as` are watched for a while.
 """
 
-from __future__ import annotations
-
 import argparse
 import http.server
 import json

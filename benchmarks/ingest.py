@@ -6,8 +6,6 @@ The senders are threads of this process and share the machine's processors with 
 counts the backend's own time only. A full store answers 503 and the sender waits, as the official clients do.
 """
 
-from __future__ import annotations
-
 import argparse
 import http.client
 import random

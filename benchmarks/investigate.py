@@ -6,8 +6,6 @@ The local backend serves the data to Datadog's client, and analyses the spans of
 docs/development/incidents.md describes the data, which is not in the repository.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re
@@ -16,13 +14,14 @@ import tempfile
 import time
 import urllib.request
 from collections import defaultdict
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import cache, partial
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import duckdb
 import investigate_nezha
@@ -35,9 +34,6 @@ from sightline_investigation.output.changes import describe_change_event
 from sightline_investigation.sources import datadog, files, local
 from sightline_local.store import Store
 from sightline_local.store.trace_metrics import build_operation_tags, drop_host_tags
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 BATCH_BYTES = 2**20
 STEP_S = 300

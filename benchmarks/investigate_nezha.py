@@ -1,21 +1,16 @@
 """The part of `investigate.py` that asks about Nezha's incidents, and about the time before them."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import json
 import tempfile
+from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import duckdb
 
 from sightline_core.cli import run
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 BEFORE_S = 120
 MARGIN_S = 30

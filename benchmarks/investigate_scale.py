@@ -6,8 +6,6 @@ All spans are of the last hour, with 500 bytes of tags, and every fifth has a lo
 service is slow for one tenant. The backend searches the onset; its time is the median of three requests.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

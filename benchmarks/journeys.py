@@ -6,8 +6,6 @@ Throughput is timed for whole commands, with their start, in alternating rounds.
 The default suite has a test with four pages, one call of a script and 20 images, on a server of this machine.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import multiprocessing

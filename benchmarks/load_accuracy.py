@@ -3,8 +3,6 @@
 Usage: load_accuracy.py [pauses] [baseline]. The method is in docs/development/synthetics.md. Both take 12 minutes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

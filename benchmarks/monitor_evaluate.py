@@ -7,8 +7,6 @@ notifications that come of them; a sample of looks is held to the evaluator's ow
 one. Making the series is not counted.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import time

@@ -7,8 +7,6 @@ that the backend sent. Without names, it runs the drills that page within 15 min
 It exits with 1 if a run was not completed.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import multiprocessing
@@ -18,11 +16,12 @@ import sys
 import tempfile
 import time
 from collections import Counter
+from collections.abc import Sequence
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor, as_completed
 from contextlib import ExitStack, redirect_stderr
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -31,20 +30,15 @@ from sightline_core.errors import SightlineError
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_datadog.evaluate.states import State
-from sightline_demo.context import command
+from sightline_demo.context import RunContext, command
 from sightline_demo.interrupt import Interrupt
 from sightline_demo.supervisor import ProcessSpec
 from sightline_drills.actions import ActionRunner
 from sightline_drills.shop.launcher import direct_to_shop, open_shop
 from sightline_drills.shop.options import SHOP_DRILLS, ShopOptions
 from sightline_drills.spec import Action, read_drills
+from sightline_local.backend import Backend
 from sightline_local.store import writer
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_demo.context import RunContext
-    from sightline_local.backend import Backend
 
 SOURCES = ("local", "datadog")
 DEFAULT_NAMES = (

@@ -1,17 +1,13 @@
 """Payloads as the official clients send them: traces of a shop's requests, ten spans each."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+import random
+from typing import Any
 
 import msgspec
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 from opentelemetry.proto.common.v1.common_pb2 import AnyValue, InstrumentationScope, KeyValue
 from opentelemetry.proto.resource.v1.resource_pb2 import Resource
 from opentelemetry.proto.trace.v1.trace_pb2 import ResourceSpans, ScopeSpans, Span, Status
-
-if TYPE_CHECKING:
-    import random
 
 SERVICES = ("storefront", "catalog", "cart", "orders", "payments", "fulfilment")
 ROUTES = ("/products/:sku", "/carts/:id", "/orders", "/orders/:id", "/payments", "/", "/search", "/checkout")

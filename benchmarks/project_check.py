@@ -7,8 +7,6 @@ times the time of 0.4.0, which runs no monitors, and a tenth of that of 0.3.0, w
     python benchmarks/project_check.py --services 300 --release 0.4.0
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -7,8 +7,6 @@ bytecode. Limits: 5 s for the first test, and 1 s for each further one.
     python benchmarks/pytest_fixture.py
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import statistics

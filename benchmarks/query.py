@@ -6,17 +6,15 @@ Pages are asked of the running backend over HTTP, one at a time, while nothing e
 over thirty days are asked of the store as the evaluator does it, in this process, once the backend has ended.
 """
 
-from __future__ import annotations
-
 import argparse
 import http.client
 import json
 import statistics
 import tempfile
 import time
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import duckdb
 from backend import Backend
@@ -24,9 +22,6 @@ from backend import Backend
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local.store import Store
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 HOURS = 5
 SLOS = 50

@@ -6,22 +6,18 @@ Queries are those of the conformance data (`SIGHTLINE_CONFORMANCE_DATA`, by defa
 once a round and past the parser's cache; where there are none, the samples of the tests.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os
 import statistics
 import sys
 import time
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.query import canonical, parse_metric_query, read_monitor_query
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 ROOT = Path(__file__).resolve().parents[1]
 WANTED_MS = 0.3

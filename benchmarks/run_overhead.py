@@ -5,8 +5,6 @@ The cases take turns, and the first round only writes bytecode. Limits: 0.5 s fo
     python benchmarks/run_overhead.py
 """
 
-from __future__ import annotations
-
 import os
 import resource
 import statistics

@@ -11,8 +11,6 @@ The people are copies of the company's employees after 14 days, because playing 
 command loads them, reads a call of each, and saves them. So they share the company's groups, and have few open cases.
 """
 
-from __future__ import annotations
-
 import argparse
 import gzip
 import hashlib
@@ -21,8 +19,9 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import orjson
 
@@ -32,9 +31,6 @@ from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.snapshots import read_state, write_state
 from sightline_secops.model.settings import Settings
 from sightline_secops.runtime.state import open_state
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 WANTED_PER_S, WANTED_MB, WANTED_PEOPLE_MB = 20_000, 512, 3000
 CALLS_PER_HOUR, ROLES = 10_000, 500

@@ -8,8 +8,6 @@ record in each message. Times are those of whole commands with all their threads
 A virtual machine's speed drifts, so the time of `replay` is the mean of a run before the workers and one after.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -6,8 +6,6 @@ With folders, it counts the flagged lines in each; `--list` prints their places.
     python benchmarks/secret_search.py [--list] [FOLDER ...]
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -7,8 +7,6 @@ runs over the replays alone. Then the command runs in a process of its own, from
 to the report. `--before` names the `sightline` of another version, which gets the same file.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import tempfile

@@ -7,8 +7,6 @@ wall seconds, resident memory and the ratios. Limits: `sloth generate` takes at 
     python benchmarks/slo_compile.py --sloth ~/go/bin/sloth --slos 1000 --files 100 --rounds 5
 """
 
-from __future__ import annotations
-
 import argparse
 import filecmp
 import os

@@ -6,8 +6,6 @@ The events are those of tests/vault/observability/events.py: of every kind, a th
 Reading the JSON alone is measured beside it, because no shipper is faster than that.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import resource

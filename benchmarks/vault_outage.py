@@ -5,14 +5,13 @@ cluster needs. Two writers; a kill's outage is the longest time between two yese
 another node leads. Needs the servers of `make tools`.
 """
 
-from __future__ import annotations
-
 import statistics
 import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+from sightline_vault.testing import Render
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
@@ -23,9 +22,6 @@ from tests.support.servers.vault_cluster import VaultCluster, plain, vault_clust
 
 from sightline_vault.model import read_spec_file
 from sightline_vault.testing import KmsSeal, by_model
-
-if TYPE_CHECKING:
-    from sightline_vault.testing import Render
 
 HUB = Path(__file__).resolve().parents[1] / "platform" / "vault" / "clusters" / "hub.yaml"
 

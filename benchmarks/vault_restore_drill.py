@@ -3,8 +3,6 @@
 Usage: vault_restore_drill.py [MEGABYTES]. Needs the servers of `make tools`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -4,8 +4,6 @@ Usage: vault_snapshot_leader_change.py [ROUNDS [KILL_EACH]]. Of every KILL_EACH 
 leader steps down. Needs the servers of `make tools`.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import sys

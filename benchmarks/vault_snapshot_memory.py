@@ -4,8 +4,6 @@ Usage: vault_snapshot_memory.py [MEGABYTES]. The file is a whole snapshot, made 
 checks, its sealed sum opened, and sent to a stand-in of S3 in parts. Resident memory is by the kernel's count (VmHWM).
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import hashlib
 import subprocess

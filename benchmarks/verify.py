@@ -3,8 +3,6 @@
 Usage: verify.py [IMAGES]. Times are the least CPU time of three runs of the whole program. Needs `make tools`.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

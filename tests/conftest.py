@@ -1,7 +1,5 @@
 """Shared by every suite: nothing leaves this machine, and no vendor's account is found."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import ipaddress
@@ -9,6 +7,7 @@ import os
 import signal
 import socket
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
@@ -27,8 +26,6 @@ settings.load_profile("sightline")
 sys.modules["rfc3987_syntax"] = None
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from playwright.sync_api import Browser
 
 pytest.register_assert_rewrite("tests.support.demo")

@@ -1,7 +1,5 @@
 """The corpus's real monitors, and log monitors, composites and SLO alerts."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

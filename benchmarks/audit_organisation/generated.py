@@ -1,7 +1,5 @@
 """500 monitors made from the corpus's queries: faults, healthy ones that look faulty, and ordinary ones."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """Streams of data as functions of time, and monitors with their labels."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
 from typing import Any

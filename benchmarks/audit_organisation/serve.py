@@ -3,8 +3,6 @@
 The labels are written once it is ready. The other files of this folder give the faults away.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import signal

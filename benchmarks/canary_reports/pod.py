@@ -3,21 +3,18 @@
 run.py starts it, with its `Settings` as JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json
 import os
 import sys
 import time
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
 import releases
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from opentelemetry.sdk.metrics.export import HistogramDataPoint, MetricsData
 
 HOST = "127.0.0.1"

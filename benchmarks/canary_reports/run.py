@@ -256,7 +256,7 @@ def read_summary(output: Path, errors: Path) -> str:
     """Return the judge's summary in one line, or else the start of what it printed."""
     try:
         summary = json.loads(output.read_text())["data"]["summary"]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         summary = (output.read_text() or errors.read_text())[:200]
     return " ".join(str(summary).split())
 

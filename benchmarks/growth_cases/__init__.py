@@ -1,16 +1,9 @@
 """The cases of `growth.py`. Each module may have a list `WORKLOADS` and a list `REFUSALS`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Generic, TypeVar
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from contextlib import AbstractContextManager
-    from pathlib import Path
-
-Prepared = TypeVar("Prepared")
+from pathlib import Path
 
 
 class CaseError(Exception):
@@ -18,7 +11,7 @@ class CaseError(Exception):
 
 
 @dataclass(frozen=True)
-class Workload(Generic[Prepared]):
+class Workload[Prepared]:
     """An input that can have any size, and the commands or pages that are measured on it."""
 
     objects: str

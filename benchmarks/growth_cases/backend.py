@@ -1,9 +1,8 @@
 """The local backend: the data of the console's pages, searches, queries, intake and the evaluator."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 import datadog_plan
@@ -11,13 +10,8 @@ import msgspec
 
 from growth_cases import CaseError
 from growth_cases.backend_objects import BODIES, create
-from growth_cases.serving import get_paths, on_backend
+from growth_cases.serving import Server, get_paths, on_backend
 from sightline_datadog.documents import Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from growth_cases.serving import Server
 
 CONSOLE = "/api/local/v1"
 

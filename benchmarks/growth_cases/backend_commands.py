@@ -1,23 +1,16 @@
 """The commands that need a server, against the local backend. Its CPU time is included."""
 
-from __future__ import annotations
-
 import json
 import shutil
+from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING
 
 import datadog_plan
 from slo_backtest import spec
 
 from growth_cases.backend import add_metrics
 from growth_cases.running import write_files
-from growth_cases.serving import on_backend
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from growth_cases.serving import Server
+from growth_cases.serving import Server, on_backend
 
 
 def push_documents(server: Server) -> None:

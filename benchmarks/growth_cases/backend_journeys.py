@@ -1,15 +1,9 @@
 """The local backend: the pages of journeys that have run every minute."""
 
-from __future__ import annotations
-
 import uuid
-from typing import TYPE_CHECKING
 
 from growth_cases import CaseError
-from growth_cases.serving import get_paths, on_backend
-
-if TYPE_CHECKING:
-    from growth_cases.serving import Server
+from growth_cases.serving import Server, get_paths, on_backend
 
 CONSOLE = "/api/local/v1"
 WEEK_S = 7 * 86_400

@@ -1,18 +1,13 @@
 """The local backend's API: all objects of a kind are created, listed page by page, read, updated and deleted."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import datadog_plan
 
-from growth_cases.serving import on_backend
+from growth_cases.serving import Server, on_backend
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.endpoints import ENDPOINTS
-
-if TYPE_CHECKING:
-    from growth_cases.serving import Server
 
 PAGE_SIZE = 10
 GROUP = {"definition": {"type": "group", "layout_type": "ordered", "widgets": [datadog_plan.widget("load", "load")]}}

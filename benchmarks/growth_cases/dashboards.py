@@ -1,7 +1,5 @@
 """The commands of `sightline dashboards` that need no backend."""
 
-from __future__ import annotations
-
 from growth_cases.running import on_files
 
 BOARD = """\

@@ -1,7 +1,5 @@
 """The commands of `sightline datadog` that need no server."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

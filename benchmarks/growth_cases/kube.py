@@ -1,7 +1,5 @@
 """The commands of `sightline kube`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from growth_cases.running import on_files, repeat

@@ -1,21 +1,16 @@
 """What the master of a load test does: it reads thresholds, adds up the workers' reports, judges and writes."""
 
-from __future__ import annotations
-
 import random
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from growth_cases import CaseError, Workload
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report_files import write_reports
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.verdict import Run, evaluate
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @contextmanager

@@ -1,18 +1,13 @@
 """Files of probes, and scripts of Playwright's recorder."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from growth_cases import CaseError, Refusal
 from growth_cases.refusals import SIZE, time_refusal
 from growth_cases.running import on_files, repeat, time_command
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 HEAD = "version: sightline/v1\nprobes:\n"
 PROBE = "  - name: probe-<n>\n    http:\n      url: /items/<n>\n      expect: {status: 200, json: {id: <n>}}\n"

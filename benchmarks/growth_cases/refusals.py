@@ -1,21 +1,16 @@
 """Each command that reads files or standard input, given 50 MB. None gets as far as a server."""
 
-from __future__ import annotations
-
 import resource
 import socket
 import subprocess
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from slo_backtest import spec
 from slo_compile import SIGHTLINE
 
 from growth_cases import CaseError, Refusal
 from growth_cases.running import MAX_CPU_S
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SIZE = 50_000_000
 COMMANDS = (

@@ -1,7 +1,5 @@
 """Measures the CPU time of a `sightline` command without its start-up."""
 
-from __future__ import annotations
-
 import gc
 import multiprocessing
 import os
@@ -10,18 +8,18 @@ import resource
 import shlex
 import sys
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache, partial
 from importlib import import_module
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from growth_cases import CaseError, Workload
 from sightline_core.cli import run
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
     from multiprocessing.context import ForkServerContext
-    from pathlib import Path
 
 MAX_CPU_S = 30
 PACKAGES = ("core", "dashboards", "datadog", "kube", "slo", "vault")

@@ -1,16 +1,11 @@
 """The commands of `sightline journeys` that read maintenance windows."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from growth_cases import CaseError, Refusal
 from growth_cases.refusals import SIZE
 from growth_cases.running import on_files, repeat, time_command
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PROBE = "  - {name: probe-<n>, tags: [team-<n>], http: {url: 'https://example.com/<n>'}}\n"
 WINDOW = "  - {name: window-<n>, at: '02:00', duration: 1h, days: [sun], timezone: Europe/Berlin, journeys: [%s-<n>]}\n"

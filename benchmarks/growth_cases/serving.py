@@ -1,28 +1,23 @@
 """A local backend in a thread of the benchmark, so that its CPU time is exact and its evaluator runs on demand."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import http.client
 import time
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import orjson
 
 from growth_cases import CaseError, Workload
 from growth_cases.running import time_command
+from sightline_local.backend import Backend
 from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.server import Settings, serve
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_local.backend import Backend
 
 
 class Server:

@@ -1,11 +1,10 @@
 """The commands of `sightline slo` that need no server."""
 
-from __future__ import annotations
-
 import subprocess
+from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from slo_backtest import START, spec, write_history
 from slo_compile import HEAD, SLO
@@ -14,10 +13,6 @@ from growth_cases import Workload
 from growth_cases.datadog import format_snapshot
 from growth_cases.running import on_files, repeat, time_command, write_files
 from sightline_datadog.documents import Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 OPENSLO = """\
 ---

@@ -1,7 +1,5 @@
 """The commands of `sightline vault` that need no server."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 from pathlib import Path

@@ -3,11 +3,10 @@
 A harmless case is the ordinary operation that its report starts from, carried out without the defect.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 import time
+from collections.abc import Generator
 from typing import TYPE_CHECKING
 
 from parcels import SIGN_IN, ZONES, Call
@@ -15,8 +14,6 @@ from record import case
 from simulator import Failure, Simulation
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
-
     from live import LiveSystem
     from live_service import Pod
 

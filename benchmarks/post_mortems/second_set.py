@@ -3,12 +3,11 @@
 A harmless case is the ordinary operation that its report starts from, carried out without the defect.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal
 import time
+from collections.abc import Generator
 from typing import TYPE_CHECKING
 
 from parcels import ZONES, Call
@@ -16,8 +15,6 @@ from record import case
 from simulator import Failure, Simulation
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
-
     from live import LiveSystem
     from live_service import Pod
 

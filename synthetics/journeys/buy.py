@@ -2,8 +2,6 @@
 
 # ruff: noqa: INP001 - journeys are scripts, not a package
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from playwright.sync_api import expect

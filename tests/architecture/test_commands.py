@@ -1,7 +1,5 @@
 """Every package's commands are found by the one command, and none is imported to be listed."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,17 +1,12 @@
 """The commands in the documentation exist."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_kube.runbooks.commands import check_script
 from sightline_kube.runbooks.markdown import read_page
 from tests.architecture.test_docs import PAGES, ROOT
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(ROOT)))

@@ -1,7 +1,5 @@
 """`make test` and `make demo` start from an environment in which no vendor's account can be found."""
 
-from __future__ import annotations
-
 import os
 import re
 import socket

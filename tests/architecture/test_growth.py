@@ -1,21 +1,17 @@
 """No command loops over all objects for each object: by the lines that run, on the inputs of `benchmarks/growth.py`."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections import Counter
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from types import FrameType
+from typing import Any
 
 import pytest
 
 from sightline_core.cli import run
-
-if TYPE_CHECKING:
-    from types import FrameType
 
 pytestmark = pytest.mark.slow
 BENCHMARKS = Path(__file__).resolve().parents[2] / "benchmarks"

@@ -1,14 +1,13 @@
 """`make images` builds every Dockerfile, refuses bad input before it starts, and prints what a Vault spec needs."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
 import shutil
+import subprocess
 import tarfile
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 import yaml
@@ -17,10 +16,6 @@ from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
-
-if TYPE_CHECKING:
-    import subprocess
-    from collections.abc import Iterator
 
 ROOT = Path(__file__).resolve().parents[2]
 SCRIPT = ROOT / ".make/images"

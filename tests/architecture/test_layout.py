@@ -1,7 +1,5 @@
 """The layout holds: nothing of ours shadows Python, every package is prefixed, every layer keeps its place."""
 
-from __future__ import annotations
-
 import graphlib
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The lock installs the same everywhere, and nothing committed names where from."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """What is asked for is what is sent: SLOs and boards name only series that the instruments have."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

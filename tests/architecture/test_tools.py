@@ -1,7 +1,5 @@
 """`make tools` links programs of the PATH that fit, builds others whole or not at all, says what it cannot have."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """zizmor finds nothing of medium or high severity in a workflow or an action that we run, document or generate."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The workflows, held to what the commands know and to what each job may do."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,14 +1,13 @@
 """Every option that names a file to write leaves a pipe, a device and a link what they are."""
 
-from __future__ import annotations
-
 import ast
 import json
 import os
 import stat
 import threading
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 import pytest
@@ -22,9 +21,6 @@ from tests.datadog.organisation import Organisation
 from tests.datadog.test_sync import monitor, push, slo
 from tests.support.waiting import DEADLINE_S
 from tests.vault.observability.events import HUB, events
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 ROOT = Path(__file__).parents[2]
 SPEC = """\

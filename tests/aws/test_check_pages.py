@@ -1,7 +1,5 @@
 """The examples on the pages of the NEED rules are right."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_aws.reader import read_needs

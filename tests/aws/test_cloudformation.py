@@ -1,7 +1,5 @@
 """The template of any component: its names, and what happens to resources that have no replica."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """The declaration of AWS resources: JSON, checks and policies."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

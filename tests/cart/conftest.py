@@ -1,16 +1,12 @@
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from sightline_cart.app import create
 from tests.support.redis import redis_server
 from tests.support.service import Asked, Peer, Reply, Service, peer, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PRICES = {"mug": 990, "pot": 5990, "leaf": 450}
 

@@ -1,10 +1,9 @@
 """Filling, closing and abandoning carts."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -17,10 +16,6 @@ from sightline_telemetry import traffic_tokens
 from tests.cart.conftest import PRICES, Carts, answer_as_catalog
 from tests.support.service import BAD_BODIES, BAD_TEXTS, TRAFFIC_KEY, require_problem
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @pytest.mark.costly

@@ -1,10 +1,9 @@
 """Searching products, and the faults of the catalog."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import given, settings
@@ -15,10 +14,6 @@ from sightline_catalog.app import create
 from sightline_catalog.store import PRODUCTS, Store
 from sightline_service.database import Database
 from tests.support.service import Service, require_problem, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @pytest.fixture(scope="module")

@@ -1,21 +1,14 @@
 """A backend with data for the console's tests, and a browser that reports what goes wrong in a page."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Browser, expect
 
 from tests.console import hostile
 from tests.console.backend import running_at_now
 from tests.console.desk import DEADLINE_MS, Desk
 from tests.console.world import World, build
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from playwright.sync_api import Browser
 
 
 @pytest.fixture(autouse=True)

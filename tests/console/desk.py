@@ -1,7 +1,5 @@
 """A browser page on the console, which collects the page's errors."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Literal
 
 from tests.console.clock import NOW

@@ -3,8 +3,6 @@
 All of it happened three hours ago: no page that shows the last hour is touched by it.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """A shop's journeys and probes in the last hour, in every state; checkout fails in payments."""
 
-from __future__ import annotations
-
 import random
 import struct
 import urllib.request

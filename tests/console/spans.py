@@ -1,7 +1,5 @@
 """Builds spans, independently of their protocol."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

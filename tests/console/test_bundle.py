@@ -1,21 +1,16 @@
 """What is shipped: small scripts, nothing inline, and a lock that names no registry."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re
 import shutil
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.console.backend import ROOT
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 STATIC = ROOT / "platform/local/src/sightline_local/console/static"
 SOURCE = ROOT / "platform/local/console"

@@ -1,7 +1,5 @@
 """The pages of journeys, runs and the status page, on a backend of their own."""
 
-from __future__ import annotations
-
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect

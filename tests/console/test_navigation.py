@@ -1,7 +1,5 @@
 """Navigation from an alert to the log line with its cause, and by filters."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs
@@ -10,12 +8,11 @@ import pytest
 from axe_playwright_python.sync_playwright import Axe
 
 from tests.console.clock import NOW
-from tests.console.world import REASON
+from tests.console.world import REASON, World
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.desk import Desk
-    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 

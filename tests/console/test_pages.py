@@ -1,7 +1,5 @@
 """Every page, in both themes and on a phone: it renders, it fits, it is accessible, and it says what is true."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from typing import TYPE_CHECKING, Any
@@ -10,12 +8,11 @@ import pytest
 from axe_playwright_python.sync_playwright import Axe
 
 from tests.console.backend import ROOT
-from tests.console.desk import DESKTOP, PHONE, WIDE
+from tests.console.desk import DESKTOP, PHONE, WIDE, Desk
 from tests.console.hostile import HOSTILE
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from tests.console.desk import Desk
     from tests.console.world import World
 
 pytestmark = pytest.mark.browser

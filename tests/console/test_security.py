@@ -1,7 +1,5 @@
 """The queue of security incidents and an incident's page, on a backend of their own."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 

@@ -1,18 +1,15 @@
 """Trace waterfall by keyboard and by mouse, on good traces and on bad ones."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest
 
 from tests.console.hostile import CHAIN, DEEP, HOSTILE, HUGE, SPANS
-from tests.console.world import REASON
+from tests.console.world import REASON, World
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.desk import Desk
-    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 

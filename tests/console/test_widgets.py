@@ -143,7 +143,7 @@ def test_the_console_draws_what_every_helper_makes(desk, backend):
     slo = {"name": "Pages", "type": "metric", "query": query, "thresholds": [{"timeframe": "30d", "target": 99}]}
     made = call_helpers(backend.ask("/api/v1/slo", slo)["data"][0]["id"])
     functions = [*inspect.getmembers(helpers, inspect.isfunction), *inspect.getmembers(Service, inspect.isfunction)]
-    assert made.keys() == {name for name, each in functions if each.__annotations__.get("return") == "Widget"}
+    assert made.keys() == {name for name, each in functions if each.__annotations__.get("return") is helpers.Widget}
     widgets = place([Group("All", "blue", tuple(made.values()))])
     board = backend.ask("/api/v1/dashboard", {"title": "Helpers", "layout_type": "ordered", "widgets": widgets})
     desk.visit(f"dashboards/{board['id']}", (1280, 4000))

@@ -1,19 +1,14 @@
 """A small shop's last hour, seeded: browsing, buying, and for 25 minutes payments that fail."""
 
-from __future__ import annotations
-
 import datetime as dt
 import random
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.console.backend import Backend, sightline
 from tests.console.clock import NOW
-from tests.console.spans import Trace
+from tests.console.spans import Span, Trace
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from tests.console.spans import Span
 
 SLOS = 17
 FAULT_S = 25 * 60

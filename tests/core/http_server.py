@@ -1,17 +1,13 @@
 """A test server with prepared responses that records its requests."""
 
-from __future__ import annotations
-
 import socket
+import ssl
 import time
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from tests.support.socket_server import RawHandler, serve_handler
-
-if TYPE_CHECKING:
-    import ssl
-    from collections.abc import Callable, Iterable, Iterator
 
 
 @contextmanager

@@ -1,7 +1,5 @@
 """Writing files atomically, and writing to devices, pipes, sockets and links."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

@@ -1,13 +1,12 @@
 """The command `sightline`: its commands, errors and exit codes."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
 import sys
+from collections.abc import Callable
 from importlib.metadata import EntryPoint, distribution
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 import pytest
@@ -16,10 +15,6 @@ from sightline_core import cli
 from sightline_core.commands import GROUP, Command, LazyGroup
 from sightline_core.errors import SightlineError
 from tests.support.versions import is_older
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 
 def _exit_with(code: int) -> Callable[[], int]:

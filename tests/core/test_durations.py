@@ -1,7 +1,5 @@
 """Durations in the syntax of each format."""
 
-from __future__ import annotations
-
 import click
 import pytest
 from hypothesis import given

@@ -1,10 +1,8 @@
 """Reading files: directories, encodings and errors."""
 
-from __future__ import annotations
-
 import io
 from importlib.util import find_spec
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -12,9 +10,6 @@ from sightline_core import files
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_text, read_texts
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TEXT = "service: café\nslos: []\n"
 

@@ -1,14 +1,13 @@
 """The HTTP client: retries, limits, TLS and errors."""
 
-from __future__ import annotations
-
 import itertools
 import socket
 import subprocess
 import sys
 import threading
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -25,10 +24,6 @@ from sightline_core.http_client import (
 )
 from tests.core.http_server import ScriptedServer, refusing
 from tests.support.socket_server import create_tls
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 FINE = (200, {}, b"fine")
 

@@ -1,7 +1,5 @@
 """Indexes give the answers of a loop over all items."""
 
-from __future__ import annotations
-
 from itertools import combinations_with_replacement
 
 import pytest

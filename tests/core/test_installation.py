@@ -1,7 +1,5 @@
 """Extras: finding missing ones, and the commands that install them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Numbers with their nouns."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_core.quantities import count_of, format_size

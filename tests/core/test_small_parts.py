@@ -1,7 +1,5 @@
 """The JSON envelope, loopback addresses, suggestions and errors."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

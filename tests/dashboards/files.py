@@ -1,14 +1,10 @@
 """Dashboards and their files for the tests."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_dashboards.layout import Group, place
 from sightline_dashboards.widgets import Widget, note
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def build_body(*widgets: Widget, variables: tuple[str, ...] = ()) -> dict[str, Any]:

@@ -1,7 +1,5 @@
 """The dashboards and their layout."""
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 from pathlib import Path

@@ -1,24 +1,18 @@
 """The commands `sightline dashboards`."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
+
+import pytest
 
 from sightline_core.cli import run
 from sightline_dashboards.compiler import compile_boards
 from sightline_datadog.document_files import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
+from tests.datadog.remote import Remote
 from tests.datadog.test_sync import push as push_documents
 from tests.datadog.test_sync import slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import pytest
-
-    from tests.datadog.remote import Remote
 
 SHOWN = (
     "payments-payment-success",

@@ -1,7 +1,5 @@
 """Sets every field of a body that Datadog's specification has, and an unknown one in each object."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A small GitHub on this machine: comments and issues of one repository, in pages, by its documented rules."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, field

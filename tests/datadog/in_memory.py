@@ -1,17 +1,11 @@
 """A source of numbers held in memory: points by query text."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.source import Series, SumRequest
 from sightline_datadog.query import canonical
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_datadog.query.tree import MetricQuery
+from sightline_datadog.query.tree import MetricQuery
 
 
 @dataclass

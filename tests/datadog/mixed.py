@@ -1,7 +1,5 @@
 """Fifty objects of every kind that reference each other, like those of a real project."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind

@@ -1,26 +1,22 @@
 """Datadog's API in memory, for every kind of object, with a fault at any request."""
 
-from __future__ import annotations
-
 import copy
 import threading
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client import NoAnswerError
 from sightline_datadog import session
 from sightline_datadog.documents import Kind
-from sightline_datadog.ownership import read_mark
+from sightline_datadog.ownership import Mark, read_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS, Endpoint
 from sightline_datadog.transport_protocol import Answer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
     import pytest
 
-    from sightline_datadog.ownership import Mark
 
 CAN_DELETE = "/can_delete"
 

@@ -1,20 +1,16 @@
 """Recordings of the real API, selected by their content."""
 
-from __future__ import annotations
-
 import copy
 import json
 import re
+from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from tests.local.conformance.recordings import recordings
 from tests.support.conformance import conformance
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _STEP = re.compile(r"(/synthetics/tests)/(api|browser|mobile)$")
 _PATHS = {re.compile(endpoint.path.replace("{gate_id}", "[^/]+") + r"\Z"): kind for kind, endpoint in ENDPOINTS.items()}

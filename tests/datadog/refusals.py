@@ -1,7 +1,5 @@
 """What Datadog refuses according to public reports: for each, our own smallest document and an accepted twin."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from sightline_datadog.documents import Document, Kind

@@ -1,16 +1,12 @@
 """A small API in memory to plan against, with optional failures."""
 
-from __future__ import annotations
-
 import copy
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.transport import Answer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 FAMILIES = {
     "/api/v1/slo": "slo",

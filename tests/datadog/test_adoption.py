@@ -1,10 +1,9 @@
 """`--adopt`: each document takes over the object that it was imported from, or a person decides."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -19,9 +18,6 @@ from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale_plans import documents_of, refresh
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_plan import list_changes, planned, push
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def disk(host: str, **more: Any) -> dict[str, Any]:

@@ -1,9 +1,8 @@
 """What Datadog's downloads and answers contain is accepted, and its forms of one value never differ."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -19,9 +18,6 @@ from sightline_datadog.sync.endpoints import ENDPOINTS
 from tests.datadog.organisation import Organisation
 from tests.datadog.recordings import creates, folder
 from tests.datadog.test_plan import list_changes, planned, push
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 LOAD: dict[str, Any] = {
     "name": "load is high",

@@ -1,11 +1,11 @@
 """A push changes what its plan shows and nothing else: the whole state of the local backend, before and after."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -22,10 +22,6 @@ from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
 from tests.datadog import mixed
 from tests.datadog.filled import UNKNOWN, fill
 from tests.local.kit import Running, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,5 @@
 """The parameters of browser steps are checked by the type of the step."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

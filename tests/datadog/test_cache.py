@@ -1,10 +1,8 @@
 """The cache of remote objects, progress lines, and the order of parallel results."""
 
-from __future__ import annotations
-
 import json
 import threading
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -14,9 +12,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.settings import Target
 from sightline_datadog.sync.cache import Cache, open_cache
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 NOW = 1_800_000_000.0
 LONG_AGO = "2026-01-01T00:00:00.123456+00:00"

@@ -1,12 +1,11 @@
 """`sightline datadog check`: invalid documents are refused with their place, and valid ones are not."""
 
-from __future__ import annotations
-
 import copy
 import json
 import subprocess
 import sys
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -16,9 +15,6 @@ from sightline_datadog.cli import main
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.reader import parse_documents
 from tests.datadog.recordings import folder
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 MONITOR: dict[str, Any] = {
     "type": "metric alert",

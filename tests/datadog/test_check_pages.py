@@ -1,10 +1,8 @@
 """Each code of documents and queries is what its page says."""
 
-from __future__ import annotations
-
 import shutil
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -27,9 +25,6 @@ from sightline_datadog.sync.stale_plans import documents_of, refresh
 from sightline_datadog.testing.report import run_files
 from tests.datadog.remote import FAMILIES, Remote
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 THERE = "there"
 """What an example finds at the target."""

@@ -1,9 +1,8 @@
 """The rules for documents, and the commands `check` and `query check`."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -16,9 +15,6 @@ from sightline_datadog.document_files import read, write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import RemoteObject
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 FIELDS = [
     "type", "name", "title", "query", "message", "description", "tags", "thresholds", "target", "warning", "timeframe",

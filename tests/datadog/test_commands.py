@@ -1,9 +1,8 @@
 """The commands of `sightline datadog`: output, effects and exit codes."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -12,9 +11,6 @@ from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
 from tests.datadog.organisation import Organisation, install
 from tests.datadog.test_sync import board, monitor, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 DOCUMENTS = [slo(), monitor(), board()]
 

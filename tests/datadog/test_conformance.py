@@ -1,7 +1,5 @@
 """Recordings of the real API and real dashboards: the parser and the checks accept all of them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,17 +1,17 @@
 """An apply that is interrupted at any request is completed by the next one, without duplicates or leftovers."""
 
-from __future__ import annotations
-
 import random
 import threading
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import replace
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_core.plan.apply import Outcome
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.sync.apply import apply
@@ -20,11 +20,6 @@ from sightline_datadog.sync.remote import read_remote
 from tests.datadog import mixed
 from tests.datadog.organisation import Killed, Organisation
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_core.plan.apply import Outcome
 
 ALL = tuple(Kind)
 
@@ -124,7 +119,7 @@ def test_an_apply_killed_at_any_request_is_completed_by_the_next(how: str) -> No
         crashed = fresh(at(number, how))
         try:
             applied(crashed, mixed.documents())
-        except (Killed, SightlineError):
+        except Killed, SightlineError:
             crashed.restart()
             assert not any(each.error for each in applied(crashed, mixed.documents()))
         holds_what_is_wanted(crashed)

@@ -1,9 +1,7 @@
 """Deletions are seen before they happen, and what stays without a document is named."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,9 +11,6 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.transport_protocol import Answer
 from tests.datadog.organisation import Organisation, install
 from tests.datadog.test_sync import board, monitor, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 OTHER = Document(Kind.MONITOR, "other", {"name": "other", "type": "metric alert", "query": "avg(last_5m):avg:a{*} > 1"})
 

@@ -1,10 +1,9 @@
 """`sightline datadog deployed`: the event, the errors, and that it is sent only once."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 import pytest
 
@@ -14,9 +13,6 @@ from sightline_datadog import session
 from sightline_datadog.deployments import Deployment, parse_time
 from sightline_datadog.settings import resolve
 from sightline_datadog.transport_protocol import Answer
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 AT = dt.datetime(2026, 5, 4, 3, 2, 1, 500_000, tzinfo=dt.UTC)
 SHA = "0123456789abcdef0123456789abcdef01234567"

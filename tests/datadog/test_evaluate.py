@@ -1,7 +1,5 @@
 """The arithmetic of SLOs and alerts, held to Datadog's formulas."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,9 +1,8 @@
 """One comment, one issue: found by marker and author over all pages, replaced, and never doubled."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -11,10 +10,6 @@ from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_datadog.forge.github import resolve
 from tests.datadog.github_server import REPOSITORY, GitHubServer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 MARKER = "<!-- sightline datadog plan: shop -->"
 

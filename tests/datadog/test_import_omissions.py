@@ -1,7 +1,5 @@
 """An import takes each field or names it, and `check` refuses a formula that lost its queries."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

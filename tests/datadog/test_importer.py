@@ -1,9 +1,8 @@
 """Imports: a plan of the imported documents against the same objects has no changes."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -25,9 +24,6 @@ from tests.datadog.recordings import folder
 from tests.datadog.terraform import read_terraform
 from tests.datadog.test_plan import push
 from tests.datadog.test_sync import monitor, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def same(document: Document, body: dict[str, Any]) -> bool:

@@ -1,19 +1,16 @@
 """The line and column of values in JSON files."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from hypothesis import given
 from hypothesis import strategies as st
 
+from sightline_core.diagnostics import Span
 from sightline_datadog.json_positions import JsonPlaces
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Path
 
 VALUES = st.recursive(

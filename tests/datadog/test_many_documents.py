@@ -1,17 +1,13 @@
 """Work that is shared between the rules of a check, and between the tests of a file."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_datadog.checks import check
 from sightline_datadog.document_fields import read_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.testing.report import run_files
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def make_monitor(host: int) -> dict[str, Any]:

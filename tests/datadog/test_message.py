@@ -1,7 +1,5 @@
 """The text of notifications, as https://docs.datadoghq.com/monitors/notify/variables/ documents it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Names and tags are stored as the Agent and the intake write them."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """An object never differs from what Datadog makes of it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

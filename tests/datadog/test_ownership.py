@@ -1,8 +1,6 @@
 """Ownership marks, and the file names of documents."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -12,9 +10,6 @@ from sightline_core.cli import run
 from sightline_datadog.document_files import file_name, read, write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import KEY, PROJECT, TEXT, Mark, marked, read_mark, without_mark
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PROJECTS, KEYS = (st.from_regex(rf"\A{each}\Z") for each in (PROJECT, KEY))
 

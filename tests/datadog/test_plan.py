@@ -1,11 +1,10 @@
 """Plans: how documents are matched to objects, the order of changes, refusals, and saved plans."""
 
-from __future__ import annotations
-
 import hashlib
 import json
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -24,9 +23,6 @@ from sightline_datadog.sync.target_filter import drop_other_deletions, select_ta
 from tests.datadog import mixed
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_sync import board, monitor, slo
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 ALL = tuple(Kind)
 HERE = "https://api.datadoghq.eu"

@@ -1,10 +1,9 @@
 """When a push asks for confirmation, and what it does then."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 import pytest
@@ -18,10 +17,6 @@ from sightline_datadog.push_request import PushRequest
 from tests.datadog.remote import Remote
 from tests.datadog.test_reports import PROBLEM
 from tests.datadog.test_sync import monitor, slo
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 REQUEST = PushRequest([slo(), monitor()], (Kind.SLO, Kind.MONITOR), "shop", {})
 

@@ -1,7 +1,5 @@
 """Rate limits, as the headers of earlier answers describe them."""
 
-from __future__ import annotations
-
 from sightline_datadog.transport import RateLimiter
 
 NOW = 1_800_000_000.0

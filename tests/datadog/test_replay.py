@@ -1,26 +1,19 @@
 """The evaluations that a replay skips change nothing."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import replay_monitor
 from sightline_datadog.evaluate.state_machine import advance
-from sightline_datadog.evaluate.states import Occasion, State
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState, Notification, Transition
+from sightline_datadog.evaluate.states import GroupState, Notification, Occasion, State, Transition
 
 START = 1_700_006_400
 

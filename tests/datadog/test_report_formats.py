@@ -1,10 +1,8 @@
 """The output formats of `plan` and `drift`, and the exit codes."""
 
-from __future__ import annotations
-
 import json
 import xml.etree.ElementTree as ET
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -14,9 +12,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.options import FORMS
 from tests.datadog.organisation import Organisation, install
 from tests.datadog.test_sync import board, monitor, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 MARKER = "<!-- sightline datadog plan: shop -->\n"
 

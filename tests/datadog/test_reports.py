@@ -1,7 +1,5 @@
 """Markdown and JUnit reports: their order and size, and that users' texts are escaped."""
 
-from __future__ import annotations
-
 import re
 import xml.etree.ElementTree as ET
 from dataclasses import replace

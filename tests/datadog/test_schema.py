@@ -1,7 +1,5 @@
 """The compiled specifications, and validating bodies by them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The target and the keys, and how requests are sent and repeated."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from typing import Any

@@ -1,10 +1,10 @@
 """What a push must leave to others: the tags of metrics, their gates, their copies, and what a tunnel leads to."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -27,10 +27,6 @@ from tests.datadog.organisation import Organisation
 from tests.datadog.test_plan import gate_and_rule, left, list_changes, planned, push
 from tests.datadog.test_sync import monitor, slo
 from tests.local.kit import Running, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 NEEDED = {"metric_type": "distribution", "include_percentiles": True, "tags": ["env"]}
 DENY = {"metric_type": "distribution", "exclude_tags_mode": True, "tags": ["user"]}

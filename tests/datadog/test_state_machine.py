@@ -1,9 +1,8 @@
 """How a monitor moves over time, rule by rule as Datadog documents them; each claim names its page."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given
@@ -11,17 +10,12 @@ from hypothesis import strategies as st
 
 from sightline_datadog.evaluate.downtimes import Downtime, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import Group, MonitorResult
 from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
 from sightline_datadog.evaluate.state_machine import advance, unmuted, worst_state
 from sightline_datadog.evaluate.states import Evaluation, GroupState, Notification, Occasion, State, worst
 from sightline_datadog.evaluate.thresholds import Thresholds, evaluate_value
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.tree import Comparator
+from sightline_datadog.query.tree import Comparator
 
 MINUTE, HOUR = 60, 3600
 OK, WARN, ALERT, NO_DATA, NOT_EVALUATED = State

@@ -1,7 +1,5 @@
 """Pushes: the target has exactly the declared objects, even after errors and interruptions."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

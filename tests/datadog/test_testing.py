@@ -1,11 +1,10 @@
 """`sightline datadog test`: test files, their simulation, and the reports of unmet expectations."""
 
-from __future__ import annotations
-
 import json
 import xml.etree.ElementTree as ET
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import yaml
@@ -14,10 +13,7 @@ from sightline_core.cli import run
 from sightline_datadog.testing import notation
 from sightline_datadog.testing.report import Report, run_files
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Write = Callable[..., Path]
+type Write = Callable[..., Path]
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLE = ROOT / "docs/examples/monitors/checkout.test.yaml"

@@ -1,17 +1,13 @@
 """Differences between dashboards, widget by widget."""
 
-from __future__ import annotations
-
 import copy
-from typing import TYPE_CHECKING, Any
+import random
+from typing import Any
 
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_datadog.sync.widgets import diff_dashboards, keep_widget_ids, match_widgets
-
-if TYPE_CHECKING:
-    import random
 
 
 def widget(title: str, metric: str, y: int = 0, **more: Any) -> dict[str, Any]:

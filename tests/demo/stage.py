@@ -1,12 +1,12 @@
 """A run without processes: a mock of the backend, and a clock that waits advance."""
 
-from __future__ import annotations
-
 import io
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from werkzeug import Response
@@ -18,10 +18,6 @@ from sightline_demo.options import Options
 from sightline_demo.ports import DEFAULTS, Ports
 from sightline_demo.supervisor import Completed, Supervisor
 from tests.support.mock_server import MockServer, json_response, raw_path
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 TRACE = "6b041a5700000000a1b2c3d4e5f60718"
 

@@ -1,7 +1,5 @@
 """Nothing of the caller's accounts or addresses reaches the demo's processes."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

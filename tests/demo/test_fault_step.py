@@ -1,10 +1,8 @@
 """The step with the fault holds only when page, chain and recovery were seen."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -14,9 +12,6 @@ from sightline_demo.alerts import BurnRateMonitor, list_burn_rate_monitors
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_demo.steps import s5_fault, s6_summary
 from tests.demo.stage import TRACE, Backend, Clock, stage
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.slow

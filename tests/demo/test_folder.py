@@ -1,21 +1,16 @@
 """The run's folder: one run, one folder, and a plain word where there can be none."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_core import cli
 from sightline_core.errors import SightlineError
 from sightline_demo import runner, stack
+from sightline_demo.context import RunContext
 from sightline_demo.interrupt import Interrupt
 from sightline_demo.launcher import create_run_folder
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
 
 
 def test_two_runs_of_one_second_have_folders_of_their_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,8 +1,7 @@
 """The browser step says why it did not run."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -12,9 +11,6 @@ from sightline_demo import summary
 from sightline_demo.steps import s4_journey
 from sightline_demo.supervisor import Completed, Supervisor
 from tests.demo.stage import Backend, Clock, stage
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_a_journey_that_cannot_run_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,7 +1,5 @@
 """The summary of a run, the results of steps, and the measurement of memory."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

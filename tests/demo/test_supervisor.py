@@ -1,15 +1,13 @@
 """The supervisor ends all processes of a run, however it ends."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import psutil
 import pytest
@@ -20,9 +18,6 @@ from sightline_demo.environment import RUN_MARK
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.supervisor import ProcessSpec, Supervisor, tail
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 # They sleep for longer than any wait, so that none passes a test by ending on its own.
 SLEEPER = "import time; print('up', flush=True); time.sleep(600)"

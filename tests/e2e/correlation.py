@@ -4,14 +4,10 @@ In a request or message is every line except those that a service writes about i
 one, so that a new line without ids fails the grade and is not silently taken for a lifecycle line.
 """
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+from typing import Any
 
 ABOUT_ITSELF = frozenset(
     {

@@ -1,15 +1,15 @@
 """The shop as real processes, without the steps of the demo."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets
 import signal
 import time
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.console import Console
 from sightline_demo import orphan_cleanup, ports, stack, traffic
@@ -17,16 +17,9 @@ from sightline_demo.context import RunContext, command
 from sightline_demo.environment import build_environment
 from sightline_demo.interrupt import Interrupt
 from sightline_demo.json_client import Api
-from sightline_demo.options import Options
-from sightline_demo.supervisor import ProcessSpec, Supervisor
+from sightline_demo.options import Mode, Options
+from sightline_demo.supervisor import ProcessSpec, RunningProcess, Supervisor
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_demo.options import Mode
-    from sightline_demo.supervisor import RunningProcess
 
 HEALTHY_WITHIN_S = 60.0
 

@@ -1,7 +1,5 @@
 """The demo as users start it, and every way to end it."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty
@@ -9,7 +7,7 @@ import re
 import select
 import signal
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 import pytest
@@ -18,9 +16,6 @@ from sightline_demo.json_client import Api
 from sightline_demo.summary import REOPEN
 from tests.support.demo import ROOT, check_demo, demo, left, narrated
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.e2e
 

@@ -1,7 +1,5 @@
 """A service with several workers, one of them killed again and again: the backend counts what the database holds."""
 
-from __future__ import annotations
-
 import os
 import random
 import sqlite3

@@ -3,30 +3,25 @@
 One run per mode serves both questions. SIGHTLINE_E2E_ORDERS sets how many orders it is to place (2,000).
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time
+from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_demo import traffic
+from sightline_demo.options import Mode
 from sightline_demo.supervisor import Supervisor
 from sightline_local.store import Store
 from tests.e2e import correlation, truth
 from tests.e2e.shop import Shop, log_lines, shop
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_demo.options import Mode
 
 ORDERS = int(os.environ.get("SIGHTLINE_E2E_ORDERS", "2000"))
 VISITS_PER_ORDER = 2.0

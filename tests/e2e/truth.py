@@ -1,10 +1,10 @@
 """The same numbers from three places: the load's ledger, the services' databases, the telemetry store."""
 
-from __future__ import annotations
-
 import sqlite3
+from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import asdict, dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.source import SumRequest
@@ -12,9 +12,6 @@ from sightline_datadog.query import parse_metric_query
 from sightline_datadog.query.tree import MetricQuery
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
     from sightline_local.store import Store
 
 

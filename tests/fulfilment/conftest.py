@@ -1,16 +1,12 @@
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from sightline_fulfilment.app import create
 from tests.support.redis import redis_server
 from tests.support.service import Service, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @dataclass

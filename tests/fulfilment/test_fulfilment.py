@@ -1,8 +1,7 @@
 """Each placed order is shipped once, whatever is delivered how often."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 import pytest
@@ -14,8 +13,6 @@ from tests.support.service import TRAFFIC_KEY, require_problem
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from tests.fulfilment.conftest import Worker
 
 FULFILLED = ("shop.orders.fulfilled",)

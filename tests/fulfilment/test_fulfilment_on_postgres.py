@@ -1,8 +1,6 @@
 """Fulfilment on PostgreSQL."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -11,9 +9,6 @@ from tests.fulfilment.conftest import Worker
 from tests.support.redis import redis_server
 from tests.support.service import running
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.slow

@@ -1,23 +1,17 @@
 """A message is redelivered after the worker is killed, and counts once."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sqlite3
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import psutil
 import pytest
 
-from tests.support.process import process
+from tests.support.process import Process, process
 from tests.support.redis import redis_server
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.support.process import Process
 
 ORDERS = 400
 

@@ -1,7 +1,5 @@
 """The demo runs from a wheel, outside the checkout, with what its extra brings."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.installed.test_extras import EXTRA

@@ -3,8 +3,6 @@
 `make test-isolated` runs this once for each extra, which SIGHTLINE_EXTRA names; elsewhere everything is installed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What the README tells to type first works on a machine that has nothing but Python and git."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

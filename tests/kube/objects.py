@@ -1,14 +1,10 @@
 """Short ways to write manifests in tests."""
 
-from __future__ import annotations
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from tests.support import fast_yaml as yaml
-
-if TYPE_CHECKING:
-    from sightline_kube.manifests import Bundle
 
 
 def pod(

@@ -1,7 +1,5 @@
 """A real API server agrees with the checks on pods, policies and the documented examples."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Each code of manifests, flows and runbooks is what its page says."""
 
-from __future__ import annotations
-
 import datetime as dt
 from pathlib import Path
 

@@ -1,11 +1,9 @@
 """The commands: their output and exit codes."""
 
-from __future__ import annotations
-
 import io
 import json
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -13,10 +11,6 @@ from sightline_core.cli import run
 from tests.kube.flows.helpers import declaration
 from tests.kube.objects import pod, policy, text
 from tests.support.check_pages import EXAMPLES
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
 
 GOOD = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}}
 

@@ -1,7 +1,5 @@
 """Selectors match as in the API server."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Manifests are read whole, with a place for every field, and what is wrong is collected."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 

@@ -1,23 +1,18 @@
 """The rules beyond the example of their pages: what they must and must not say."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.checker import check_manifests
+from sightline_kube.manifests import Bundle
 from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.rules import collected, rules
 from tests.kube.objects import pod, policy, text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_kube.manifests import Bundle
 
 TODAY = dt.date(2026, 11, 25)
 

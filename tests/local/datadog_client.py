@@ -1,7 +1,5 @@
 """Calls Datadog's client by method name, and maps its methods to routes."""
 
-from __future__ import annotations
-
 import functools
 import importlib
 import inspect

@@ -1,7 +1,5 @@
 """One good request for every route that takes a body; garbage is made from them by breaking one thing at a time."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from copy import deepcopy
@@ -290,7 +288,7 @@ class Body:
         """Write other data as this is written; None where the encoding cannot say it, so that nobody can send it."""
         try:
             return self.encode(data)
-        except (ParseError, TypeError, ValueError, AttributeError, IntakeError):
+        except ParseError, TypeError, ValueError, AttributeError, IntakeError:
             return None
 
 

@@ -1,14 +1,10 @@
 """Invalid bodies, and invalid values for any field."""
 
-from __future__ import annotations
-
 import gzip
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from tests.local.examples import _TRACER as TRACER
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 WRONG: tuple[Any, ...] = (
     None, True, -1, 0, 2**64 - 1, -(2**63), 1.5, 1e308, "", "²", "x" * 5000, "\0", [], [None], [[]], {}, {"": {}},

@@ -1,29 +1,24 @@
 """What the tests of store, intake and reads share: a clock, spans, and the whole backend on free ports."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import queue
 import threading
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import orjson
 import urllib3
 
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_local.backend import Backend
 from sightline_local.server import Settings, serve
+from sightline_local.store import Store
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from sightline_local.backend import Backend
-    from sightline_local.store import Store
-    from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 
 NOW = 1_800_000_000
 

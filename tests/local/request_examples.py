@@ -1,11 +1,7 @@
 """Valid bodies of queries, events, checks, deployments and gate evaluations."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from collections.abc import Callable
+from typing import Any
 
 FROM, TO = 1_799_996_400_000, 1_800_000_000_000
 

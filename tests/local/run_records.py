@@ -1,7 +1,5 @@
 """Records of journey runs, as the runner sends them."""
 
-from __future__ import annotations
-
 import uuid
 from typing import Any
 

@@ -1,20 +1,14 @@
 """Access control: other web sites, the API key, and the intake's addresses."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_local.server import Settings, check
-from tests.local.kit import running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.local.kit import Running
+from tests.local.kit import Running, running
 
 
 @pytest.mark.parametrize(

@@ -1,9 +1,8 @@
 """Datadog's REST API, asked by the official client: SLOs, monitors, dashboards, metric configurations."""
 
-from __future__ import annotations
-
 import importlib
 import json
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -11,8 +10,6 @@ import pytest
 from tests.local import examples
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
     from tests.local.kit import Running
 
 # The client's classes declare no types.

@@ -1,10 +1,9 @@
 """Questions to the store through the official client: metrics with formulas, SLOs, logs; events, checks and gates."""
 
-from __future__ import annotations
-
 import time
 import uuid
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import pytest
 
@@ -12,16 +11,11 @@ from sightline_datadog.evaluate.states import GroupState, State
 from sightline_local.config.group_states import Event
 from tests.local import examples
 from tests.local.datadog_client import Client
-from tests.local.kit import add_log
+from tests.local.kit import Running, add_log
 from tests.local.kit import running as _running
 from tests.local.request_examples import logs, slo
 from tests.local.request_examples import question as _question
 from tests.local.test_api import refused
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.local.kit import Running
 
 pytestmark = pytest.mark.filterwarnings("ignore:Using unstable operation:UserWarning")
 MINUTE = 60

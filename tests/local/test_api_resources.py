@@ -1,9 +1,8 @@
 """Corrections, downtimes, powerpacks, notification rules, synthetic tests and gates, through Datadog's client."""
 
-from __future__ import annotations
-
 import importlib
 import json
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -12,8 +11,6 @@ from tests.local import examples
 from tests.local.test_api import datadog, refused
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.local.kit import Running
 
 UNSTABLE = (

@@ -1,9 +1,8 @@
 """Searches and aggregations of spans, logs and events, through Datadog's typed client."""
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 from unittest.mock import AsyncMock
 
 import orjson
@@ -14,13 +13,8 @@ from sightline_local.api.faults import Faults
 from sightline_local.api.rate_limits import RateLimits
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.datadog_client import Client
-from tests.local.kit import Clock, add_log, add_span
+from tests.local.kit import Clock, Running, add_log, add_span
 from tests.local.test_api import refused
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.local.kit import Running
 
 pytestmark = pytest.mark.slow
 AT = int(time.time()) // 60 * 60 - 60

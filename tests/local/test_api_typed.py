@@ -1,9 +1,8 @@
 """Every emulated route of Datadog's API is driven by the official client, unmodified, through its typed calls."""
 
-from __future__ import annotations
-
 import ast
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +14,6 @@ from tests.local.test_api import refused
 from tests.local.world import routes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.local.kit import Running
 
 pytestmark = [

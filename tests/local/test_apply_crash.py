@@ -1,38 +1,31 @@
 """An apply of fifty objects over HTTP, cut off at every single request: the next run completes it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import threading
 import time
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_core.plan.apply import Outcome
 from sightline_core.plan.changes import Action
 from sightline_datadog.document_files import write
 from sightline_datadog.documents import Kind
 from sightline_datadog.settings import Target
 from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.plan import plan
-from sightline_datadog.sync.remote import read_remote
+from sightline_datadog.sync.remote import RemoteObject, read_remote
 from sightline_datadog.transport import ClientTransport
+from sightline_datadog.transport_protocol import Answer
 from tests.datadog import mixed
 from tests.local.kit import Running, running
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_core.plan.apply import Outcome
-    from sightline_datadog.sync.remote import RemoteObject
-    from sightline_datadog.transport_protocol import Answer
 
 ALL = tuple(Kind)
 DOCUMENTS = mixed.documents()

@@ -1,9 +1,8 @@
 """The periods of recurring downtimes."""
 
-from __future__ import annotations
-
 import datetime as dt
 import importlib
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 import orjson
@@ -15,8 +14,6 @@ from tests.local import examples
 from tests.local.datadog_client import Client
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.local.kit import Running
 
 ApiException: Any = importlib.import_module("datadog_api_client.exceptions").ApiException

@@ -1,10 +1,10 @@
 """The loop around the pure evaluator: transitions, events, webhook; one broken monitor stops no other."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -15,18 +15,12 @@ from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.evaluator.webhook import Webhook
 from sightline_local.evaluator.webhook_payload import Notification
+from sightline_local.store import Store
 from tests.core.http_server import refusing
 from tests.local import examples
-from tests.local.kit import NOW
+from tests.local.kit import NOW, Clock
 from tests.support.socket_server import RawHandler, serve_handler
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_local.store import Store
-    from tests.local.kit import Clock
 
 
 class World:

@@ -1,7 +1,5 @@
 """The evidence of runs: what is accepted, how it is served, and how much is kept."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

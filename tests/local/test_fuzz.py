@@ -1,10 +1,9 @@
 """Decoders under hypothesis: whatever the bytes, they decode to columns of one length, or refuse with a reason."""
 
-from __future__ import annotations
-
 import contextlib
 import gzip
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 import msgspec
 import orjson
@@ -27,14 +26,10 @@ from sightline_local.intake.otlp_metrics import MetricIntake
 from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.intake.trace_stats import decode_stats
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local import examples, garbage
 from tests.local.kit import NOW
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_local.store import Store
 
 FUZZ = settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 NUMBERS = st.one_of(

@@ -3,29 +3,23 @@
 The routes are asked of the applications themselves, so a new one is covered, or named as lacking an example.
 """
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import socket
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 from urllib.parse import quote
 
 import msgspec
 import orjson
 import pytest
+import urllib3
 from starlette.datastructures import QueryParams
 
 from sightline_local.intake import bodies
 from tests.local import examples, garbage
 from tests.local.kit import running
 from tests.local.world import World, filled, has_reason, ids_of, is_whole, routes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    import urllib3
-
 
 MB = 1024 * 1024
 PARAMETERS = (

@@ -1,9 +1,8 @@
 """Indexes find what a comparison with every object finds, and little else."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -14,12 +13,7 @@ from sightline_local.corrections import find_corrections
 from sightline_local.evaluator.downtimes import ActiveDowntimes
 from sightline_local.tag_index import SelectorIndex, TagIndex, list_required_tags
 from tests.local import examples
-from tests.local.kit import NOW, query
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.local.kit import Running
+from tests.local.kit import NOW, Running, query
 
 TAG_SETS = [("env:prod", f"host:h{number}") for number in range(30)] + [("host:a", "host:b", "on")]
 BY_TEAM = Index("monitor", lambda monitor: monitor["teams"])

@@ -1,7 +1,5 @@
 """DogStatsD, logs and series, spoken by Datadog's own clients; garbage on the sockets is counted."""
 
-from __future__ import annotations
-
 import contextlib
 import gzip
 import importlib
@@ -9,21 +7,17 @@ import re
 import socket
 import time
 import zlib
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 import pytest
 import zstandard
 from datadog.dogstatsd import DogStatsd
 
-from tests.local.kit import running, total
+from tests.local.kit import Running, running, total
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.local.kit import Running
 
 # The client's classes declare no types.
 datadog_api_client: Any = importlib.import_module("datadog_api_client")

@@ -1,26 +1,20 @@
 """The agent's protocols, spoken by ddtrace itself in a process of its own, and by payloads made by hand."""
 
-from __future__ import annotations
-
 import math
 import os
 import struct
 import subprocess
 import sys
 import zlib
-from typing import TYPE_CHECKING
 
 import msgspec
 import orjson
 import pytest
 
 from tests.local import examples
-from tests.local.kit import total
+from tests.local.kit import Running, total
 from tests.support.versions import is_older
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from tests.local.kit import Running
 
 SHOP = """
 from ddtrace.trace import tracer

@@ -1,9 +1,8 @@
 """Metrics are stored as the Agent and Datadog's intake store them: types, names, tags and hosts."""
 
-from __future__ import annotations
-
 import socket
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import orjson
 import pytest
@@ -12,12 +11,7 @@ from sightline_datadog.names import normalize_tag_value
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.store import Store
-from tests.local.kit import NOW, Clock, query, total
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.local.kit import Running
+from tests.local.kit import NOW, Clock, Running, query, total
 
 HOST = normalize_tag_value(socket.gethostname())
 

@@ -1,10 +1,8 @@
 """OTLP over HTTP, spoken by OpenTelemetry's own SDK and exporters, and by requests made by hand."""
 
-from __future__ import annotations
-
 import gzip
 import zlib
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 import pytest
@@ -29,10 +27,7 @@ from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.store.metric_buffer import MetricBuffer
 from sightline_local.store.writer import Writer
 from tests.local import examples
-from tests.local.kit import total
-
-if TYPE_CHECKING:
-    from tests.local.kit import Running
+from tests.local.kit import Running, total
 
 JSON = "application/json"
 

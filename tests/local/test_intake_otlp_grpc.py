@@ -1,9 +1,8 @@
 """OTLP over gRPC, spoken by OpenTelemetry's own exporters."""
 
-from __future__ import annotations
-
 import socket
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import grpc
 import pytest
@@ -19,7 +18,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.writer import Writer
-from tests.local.kit import running, total
+from tests.local.kit import Running, running, total
 from tests.support.servers import ports
 from tests.support.versions import is_older
 from tests.support.waiting import DEADLINE_S
@@ -35,10 +34,6 @@ else:
     from opentelemetry.sdk.logs import LoggerProvider
     from opentelemetry.sdk.logs.export import SimpleLogRecordProcessor
 
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.local.kit import Running
 
 EXPORT = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 

@@ -1,8 +1,6 @@
 """Histograms and summaries of OpenTelemetry answer as Datadog's distributions, counts and gauges."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 import pytest
@@ -14,10 +12,7 @@ from opentelemetry.sdk.metrics.view import ExponentialBucketHistogramAggregation
 from opentelemetry.sdk.resources import Resource
 
 from tests.local import examples
-from tests.local.kit import query, total
-
-if TYPE_CHECKING:
-    from tests.local.kit import Running
+from tests.local.kit import Running, query, total
 
 DELTA, CUMULATIVE = AggregationTemporality.DELTA, AggregationTemporality.CUMULATIVE
 

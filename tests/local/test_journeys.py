@@ -1,7 +1,5 @@
 """Journeys and their runs in the console's API, from records that come through the intake."""
 
-from __future__ import annotations
-
 import itertools
 import time
 

@@ -1,7 +1,5 @@
 """Text lines with a tracer's IDs are joined to their trace."""
 
-from __future__ import annotations
-
 import logging
 from datetime import UTC, datetime
 from typing import Any

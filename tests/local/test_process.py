@@ -1,7 +1,5 @@
 """The real process: killed while it takes data, started twice, with broken files, on a full disk."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
@@ -10,7 +8,9 @@ import signal
 import subprocess
 import threading
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 import urllib3
@@ -18,10 +18,6 @@ import urllib3
 from tests.local import examples
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 PORTS = ("--api-port=0", "--agent-port=0", "--otlp-port=0", "--dogstatsd-port=0")
 

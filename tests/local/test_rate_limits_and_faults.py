@@ -1,9 +1,8 @@
 """Rate-limit headers and fault injection."""
 
-from __future__ import annotations
-
 import json
 import time
+from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -14,8 +13,6 @@ from sightline_local.api.faults import recorded_s
 from tests.local import examples
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.local.kit import Running
 
 MONITORS = "/api/v1/monitor"

@@ -1,9 +1,8 @@
 """Every recorded body, pushed to the local backend: apply, and there is nothing left to do."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -16,9 +15,6 @@ from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog.recordings import creates
 from tests.local.kit import running
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 KINDS = tuple(kind for kind in Kind if kind is not Kind.METRIC)
 

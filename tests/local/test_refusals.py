@@ -1,7 +1,5 @@
 """The local backend refuses what `check` refuses, in Datadog's words, and keeps serving what it stored before."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,9 +1,7 @@
 """Datadog's search syntax over stored logs and spans; their pages and facets."""
 
-from __future__ import annotations
-
 import random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 import orjson
@@ -13,13 +11,10 @@ from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.search.conditions import SearchError, compile_search, read_search
 from sightline_local.search.tables import LOGS
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.records import Records
-from tests.local.kit import NOW, add_log, add_span
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
-    from tests.local.kit import Running
+from tests.local.kit import NOW, Running, add_log, add_span
 
 ROWS: list[tuple[str, str, str, dict[str, Any]]] = [
     ("orders", "prod", "payment failed after a timeout", {"region": "eu", "a": {"b.c": 5}, "status": 503}),

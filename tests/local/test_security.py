@@ -1,7 +1,5 @@
 """The queue of security incidents: revisions, verdicts, feedback and limits."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """SLOs that count time, and corrections, as the API and the console show them."""
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING, Any
 

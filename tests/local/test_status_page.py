@@ -1,7 +1,5 @@
 """The status page shows states and availability, and nothing that is internal."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

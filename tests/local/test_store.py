@@ -1,14 +1,13 @@
 """The store's locking, durability, back pressure and retention."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal
 import subprocess
 import sys
 import threading
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import duckdb
 import pytest
@@ -21,9 +20,6 @@ from sightline_local.store.metric_writer import SliceWriter
 from sightline_local.store.writer import QUEUE_ROWS
 from tests.local.kit import NOW, Clock, add_log, add_span, total
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 HOUR, DAY = 3600, 86400
 

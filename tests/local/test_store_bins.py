@@ -1,20 +1,16 @@
 """Bins: a value is in its bin, thresholds of three digits are exact, percentiles are near."""
 
-from __future__ import annotations
-
 import math
 import statistics
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from sightline_local.store import Store
 from sightline_local.store.bins import compute_quantile, find_bin
 from tests.local.kit import NOW, total
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
 
 FINITE = st.floats(allow_nan=False, allow_infinity=False, min_value=-1e300, max_value=1e300).filter(
     lambda value: value == 0 or abs(value) > 1e-290

@@ -1,14 +1,12 @@
 """Logs and service checks that came in, as monitors ask for them."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_datadog.evaluate.states import State
@@ -18,12 +16,9 @@ from sightline_local.intake import log_records
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.search.event_source import EventsAndSpans
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.kit import NOW, add_span
-
-if TYPE_CHECKING:
-    from sightline_datadog.evaluate.interface import MonitorResult
-    from sightline_local.store import Store
 
 RECORDS: list[dict[str, Any]] = [
     {"service": "web", "level": "error", "message": "payment refused", "http": {"status_code": 502}, "user": "a"},

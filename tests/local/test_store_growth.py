@@ -1,9 +1,7 @@
 """The store's work does not grow with deleted series, nor its scans with the number of monitors and SLOs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import closing
-from typing import TYPE_CHECKING
 from unittest.mock import DEFAULT, Mock
 
 import duckdb
@@ -28,9 +26,6 @@ from sightline_local.store.retention import DAY_S
 from sightline_local.store.service_checks import StoreChecks
 from tests.local import examples
 from tests.local.kit import NOW, Clock, add_span, query, total
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 pytestmark = pytest.mark.slow
 APPS = range(1, 5)

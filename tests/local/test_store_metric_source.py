@@ -1,16 +1,10 @@
 """Queries against the slices: filters, groups, kinds, and the difference between nothing and zero."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import pytest
 
 from sightline_datadog.evaluate.source import Series, SumRequest
+from sightline_local.store import Store
 from tests.local.kit import NOW, query, total
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
 
 # (tags, value): powers of two, so that a sum says which series were in it.
 SERIES = [

@@ -1,22 +1,16 @@
 """Trace metrics: made of entry spans, once, and exact in SQL as in Python."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import SpanColumns
 from sightline_local.store.bins import find_bin
 from tests.local import examples
-from tests.local.kit import NOW, add_span, query, total
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
-    from tests.local.kit import Running
+from tests.local.kit import NOW, Running, add_span, query, total
 
 
 def test_entry_spans_become_hits_errors_and_durations(store: Store) -> None:

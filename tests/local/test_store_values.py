@@ -1,12 +1,11 @@
 """Added, replaced and cumulative values, compared with a model across restarts."""
 
-from __future__ import annotations
-
 import contextlib
 import tempfile
 from collections import defaultdict
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
@@ -15,9 +14,6 @@ from hypothesis import strategies as st
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_local.store import Store
 from tests.local.kit import NOW, Clock, query, total
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 SLICES = [NOW, NOW + 10, NOW + 20]
 VALUES = st.one_of(st.integers(-1000, 1000), st.sampled_from([0.1, 0.3, 1e300, 1e-9]))

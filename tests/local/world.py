@@ -1,8 +1,7 @@
 """A backend with one object of each kind, and the invariants that hold after any request."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -16,8 +15,6 @@ from tests.local import examples
 from tests.local.run_records import record
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     import urllib3
 
     from tests.local.kit import Running

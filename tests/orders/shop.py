@@ -1,18 +1,14 @@
 """Fakes of the cart and payments services."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_orders.app import create
 from tests.support.service import NO_REDIS, TRAFFIC_KEY, Asked, Peer, Reply, Service, peer, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 GOOD = "4242424242424242"
 MUG = {"product_id": "mug", "name": "Mug", "price": 990, "currency": "EUR", "quantity": 2}

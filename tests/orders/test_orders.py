@@ -1,12 +1,9 @@
 """One order per idempotency key, committed with its message and KPIs."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import given
@@ -14,11 +11,8 @@ from hypothesis import strategies as st
 
 from sightline_orders.store import Line, OrderRequest
 from sightline_telemetry import traffic_tokens
-from tests.orders.shop import GOOD, MUG
+from tests.orders.shop import GOOD, MUG, Shop
 from tests.support.service import TRAFFIC_KEY, require_problem
-
-if TYPE_CHECKING:
-    from tests.orders.shop import Shop
 
 BROKE = "4000000000009995"
 ACCEPTED = {

@@ -1,16 +1,9 @@
 """Whatever is wrong with a request is a 4xx that says what; nothing is ordered and nothing breaks."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import pytest
 
-from tests.orders.shop import GOOD
+from tests.orders.shop import GOOD, Shop
 from tests.support.service import BAD_BODIES, BAD_TEXTS, require_problem
-
-if TYPE_CHECKING:
-    from tests.orders.shop import Shop
 
 pytestmark = pytest.mark.slow
 

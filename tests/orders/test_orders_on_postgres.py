@@ -1,10 +1,9 @@
 """Orders on PostgreSQL, where two transactions can both find a key unused."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -12,10 +11,6 @@ from tests.orders.shop import Shop, open_shop
 from tests.support.redis import redis_server
 from tests.support.service import require_problem
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @pytest.fixture

@@ -1,8 +1,7 @@
 """Whatever happens between charge and order: no order is lost, no card is charged twice, the outcome becomes known."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 import pytest
@@ -18,8 +17,6 @@ from sightline_telemetry import active, traffic_tokens
 from tests.support.service import TRAFFIC_KEY, require_problem
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.orders.shop import Shop
 
 

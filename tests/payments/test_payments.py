@@ -1,18 +1,13 @@
 """A key has one outcome, and the KPIs say which."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from sightline_payments.app import DECLINES
-from tests.support.service import require_problem
-
-if TYPE_CHECKING:
-    from tests.support.service import Service
+from tests.support.service import Service, require_problem
 
 GOOD = "4242424242424242"
 

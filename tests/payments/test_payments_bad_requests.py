@@ -1,18 +1,13 @@
 """Whatever is wrong with a request is a 4xx that says what; nothing is charged and nothing breaks."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_payments.app import is_card
-from tests.support.service import BAD_BODIES, BAD_TEXTS, TOKEN, require_problem
-
-if TYPE_CHECKING:
-    from tests.support.service import Service
+from tests.support.service import BAD_BODIES, BAD_TEXTS, TOKEN, Service, require_problem
 
 pytestmark = pytest.mark.slow
 

@@ -3,18 +3,14 @@
 It imports nothing but click and the tool, so it runs in a checkout of any release.
 """
 
-from __future__ import annotations
-
 import json
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import click
 
 from sightline_core.cli import sightline
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def commands(command: click.Command, context: click.Context) -> Iterator[tuple[str, click.Command, click.Context]]:

@@ -10,6 +10,7 @@ import os
 import pkgutil
 import re
 import sys
+from annotationlib import Format, get_annotations
 from functools import cache
 from pathlib import Path
 
@@ -38,7 +39,11 @@ def resolve(name):
 @cache
 def _list_members(kind):
     own = [base for base in kind.__mro__ if base.__module__.startswith("sightline_")]
-    names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base), *_list_assigned(base))}
+    names = {
+        name
+        for base in own
+        for name in (*vars(base), *get_annotations(base, format=Format.STRING), *_list_assigned(base))
+    }
     return sorted(name for name in names if not name.startswith("_") or name in _PROTOCOLS)
 
 
@@ -64,8 +69,8 @@ def describe_arguments(value):
     if not ours or isinstance(value, enum.EnumType) or not (inspect.isroutine(value) or inspect.isclass(value)):
         return ""
     try:
-        parameters = inspect.signature(value).parameters.values()
-    except (TypeError, ValueError):
+        parameters = inspect.signature(value, annotation_format=Format.STRING).parameters.values()
+    except TypeError, ValueError:
         return ""
     bare = [p.replace(annotation=p.empty, default=p.empty if p.default is p.empty else 0) for p in parameters]
     return str(inspect.Signature(bare))
@@ -89,7 +94,10 @@ def record(names, *, with_members=True):
 
 def accepts(function, arguments):
     """Return whether each call that the recorded arguments allowed still binds the same parameters."""
-    old, now = ast.parse(f"def f{arguments}: ...").body[0].args, inspect.signature(function)
+    old, now = (
+        ast.parse(f"def f{arguments}: ...").body[0].args,
+        inspect.signature(function, annotation_format=Format.STRING),
+    )
     unnamed, named, keywords = ([arg.arg for arg in part] for part in (old.posonlyargs, old.args, old.kwonlyargs))
     positional = unnamed + named
     required = [name for name, default in zip(keywords, old.kw_defaults, strict=True) if default is None]

@@ -1,7 +1,5 @@
 """What a release offered is offered still: commands, options, routes, variables, codes and Python names."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -2,11 +2,10 @@
 
 # mypy: disable-error-code="call-arg"
 
-from __future__ import annotations
-
 from contextvars import ContextVar
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from sqlalchemy import MetaData, select
@@ -31,9 +30,6 @@ from sightline_telemetry import ids, signals, threads
 from sightline_vault import rollout
 from tests.demo.stage import Backend, Clock, stage
 from tests.support.redis import redis_server
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_services_take_old_names(tmp_path: Path) -> None:

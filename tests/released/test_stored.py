@@ -1,16 +1,15 @@
 """What the releases stored in the formats of 862d970 opens whole today."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 import yaml
+from flask import Flask
 
 import sightline_cart.app
 import sightline_catalog.app
@@ -25,6 +24,7 @@ from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.store import Store
 from sightline_local.store.arrow_batches import SpanColumns
+from sightline_service.settings import ServiceSettings
 from sightline_signing.key_files import load_verifier
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import plan
@@ -38,13 +38,6 @@ from tests.released.comparing import list_differences
 from tests.released.releases import FOLDERS, find_file
 from tests.support.service import running
 from tests.vault.configuration.test_plan import as_wanted
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from flask import Flask
-
-    from sightline_service.settings import ServiceSettings
 
 STORED = Path(__file__).parent / "stored"
 

@@ -1,7 +1,5 @@
 """Writes data of each format with the code of a release. An earlier version of this file wrote `stored/`."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

@@ -1,19 +1,12 @@
 """A small service on the kit: one table of facts, a KPI and a message with each."""
 
-from __future__ import annotations
+from collections.abc import Callable
 
-from typing import TYPE_CHECKING
-
-from sqlalchemy import Column, Integer, MetaData, Table
+from sqlalchemy import Column, Connection, Integer, MetaData, Table
 
 from sightline_service.database import Database
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.tables import SharedTables
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sqlalchemy import Connection
 
 METADATA = MetaData()
 SHARED_TABLES = SharedTables(METADATA)

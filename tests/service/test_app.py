@@ -1,8 +1,8 @@
 """What every service answers: health, readiness, and a problem for whatever goes wrong."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 from flask import Flask, abort, request
@@ -18,15 +18,10 @@ from sightline_service.background import Background
 from sightline_service.database import OUTAGES
 from sightline_service.faults import Faults
 from sightline_service.problems import Problem
+from sightline_service.settings import ServiceSettings
 from sightline_telemetry import HttpClientError
 from tests.support.service import BAD_BODIES, TOKEN, Service, require_problem, running
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_service.settings import ServiceSettings
 
 READY = {"database": True, "broker": True}
 RAISED: dict[str, Exception] = {

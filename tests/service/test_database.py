@@ -1,12 +1,11 @@
 """Transactions, concurrency and tracing of the database."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import pytest
 from sqlalchemy import NullPool, create_engine, event, insert, make_url, select, text, update
@@ -15,10 +14,6 @@ from sightline_service.database import Database
 from tests.service.kit import FACT, METADATA, SHARED_TABLES, made, roll_back_after
 from tests.support.service import running
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 @pytest.fixture

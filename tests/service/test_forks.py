@@ -1,15 +1,10 @@
 """A process may fork while its database is in use, such as for a pool while a relay sends KPIs."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 FORK = """
 import os, sys, threading, time

@@ -1,18 +1,17 @@
 """Every worker relays the same outbox: whatever they do to each other, the receiver counts each fact once."""
 
-from __future__ import annotations
-
 import errno
 import signal
 import subprocess
 import sys
 import tempfile
 import threading
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from unittest.mock import Mock
 
 import pytest
@@ -25,10 +24,6 @@ from sightline_telemetry.kpi import LEASE_S, KpiRelay, KpiRow, KpiStore, Series
 from sightline_telemetry.process_names import is_gone, process_name
 from tests.service.kit import Clock, made
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
 
 CARTS = Series.of("shop.carts.created", {"traffic": "customer"})
 

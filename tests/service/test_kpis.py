@@ -1,11 +1,10 @@
 """KPIs are committed with their events, and their totals survive crashes."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 import pytest
 from hypothesis import given, settings
@@ -15,10 +14,6 @@ from sightline_service.kpis import RETENTION_S
 from sightline_telemetry import UndeclaredSignalError
 from sightline_telemetry.kpi import KpiRelay, KpiRow, KpiStore, Series, add_rows
 from tests.service.kit import Clock, made, roll_back_after
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
 EUR = Series.of("shop.orders.revenue", {"currency": "EUR", "traffic": "customer"})
 USD = Series.of("shop.orders.revenue", {"currency": "USD", "traffic": "customer"})

@@ -1,33 +1,26 @@
 """Messages over a real Redis: committed with their events, delivered at least once, handled once."""
 
-from __future__ import annotations
-
 import threading
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
-from sqlalchemy import func, insert, select
+from sqlalchemy import Connection, func, insert, select
 from sqlalchemy.exc import OperationalError
 
 from sightline_service import consumer as consumers
 from sightline_service import outbox
 from sightline_service.consumer import Consumer
+from sightline_service.database import Database
 from sightline_service.outbox import OutboxRelay
 from sightline_telemetry.broker import Broker, Message
 from tests.service.kit import FACT, SHARED_TABLES, made, roll_back_after
 from tests.support.redis import redis_server
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sqlalchemy import Connection
-
-    from sightline_service.database import Database
 
 
 @pytest.fixture(scope="module")

@@ -1,7 +1,5 @@
 """What a service learns when a peer does not answer."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

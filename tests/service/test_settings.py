@@ -1,19 +1,14 @@
 """What a service reads from the environment, and what it gives the tracer before it is loaded."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_service.settings import PORTS, from_env
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_without_settings_a_service_finds_its_peers() -> None:

@@ -1,22 +1,17 @@
 """A service under gunicorn among clients that send slowly or not at all."""
 
-from __future__ import annotations
-
 import os
 import socket
 import subprocess
 import sys
 import urllib.request
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from tests.support.servers import ports
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 THREADS = 2
 APP = """

@@ -1,7 +1,5 @@
 """Policies for tests."""
 
-from __future__ import annotations
-
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 

@@ -1,7 +1,5 @@
 """Canonical JSON follows RFC 8785."""
 
-from __future__ import annotations
-
 import json
 import struct
 

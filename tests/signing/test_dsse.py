@@ -1,22 +1,18 @@
 """Envelopes, statements and key files."""
 
-from __future__ import annotations
-
 import base64
 import json
 import stat
 import subprocess
 import sys
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_signing import dsse, intoto
 from sightline_signing.key_files import FileSigner, FileVerifier, KeyKind, generate, load_signer, load_verifier
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TYPE = "http://example.com/HelloWorld"
 PREDICATE = "https://sightline.example/restore-drill/v1"

@@ -1,7 +1,5 @@
 """The private Sigstore of the tests."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.servers.issuer import GITHUB

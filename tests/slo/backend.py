@@ -1,21 +1,17 @@
 """The local backend as a process, and a proxy before it that remembers what was asked and can interfere."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import subprocess
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple, Self
+from pathlib import Path
+from typing import Any, NamedTuple, Self
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from tests.support.mock_server import MockServer, json_response, raw_path
 from tests.support.paths import SIGHTLINE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 WRITES = ("POST", "PUT", "PATCH", "DELETE")
 

@@ -1,18 +1,11 @@
 """SLOs and histories for tests of what alerts do."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_slo.compiler import compile_specs
 from sightline_slo.evaluate.history import History
-
-if TYPE_CHECKING:
-    from numpy.typing import NDArray
-
-    from sightline_slo.model import Slo
+from sightline_slo.model import Slo
 
 NOON = 1_767_268_800
 """2026-01-01 12:00 UTC."""

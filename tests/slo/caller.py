@@ -1,8 +1,7 @@
 """`sightline slo` as a test calls it: in this process, for one project, at one address."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
@@ -10,8 +9,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     import pytest
 
     from tests.slo.backend import Backend

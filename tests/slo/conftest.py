@@ -1,19 +1,14 @@
 """The local backend for the tests that push."""
 
-from __future__ import annotations
-
 import importlib.util
 import itertools
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from tests.slo.backend import Backend
 from tests.slo.caller import Caller
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _NUMBERS = itertools.count(1)
 

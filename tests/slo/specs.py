@@ -1,7 +1,5 @@
 """Specs for tests, in one line each where one part matters."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 SHOP = Path(__file__).resolve().parents[2] / "slo" / "specs" / "shop"

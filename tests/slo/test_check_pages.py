@@ -1,13 +1,12 @@
 """Each finding is as described on its page."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 import pytest
 
 from sightline_core.diagnostic_printer import render
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_slo.compiler import Compiled, Options, compile_specs
 from sightline_slo.files.specs import read
@@ -16,11 +15,6 @@ from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State
 from sightline_slo.testing.outage import OutageTester
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Diagnostic
 
 
 def options(name: str) -> Options:

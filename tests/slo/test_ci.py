@@ -3,10 +3,10 @@
 The local backend is a process of its own, the official client speaks to it, and GitHub is a server on this machine.
 """
 
-from __future__ import annotations
-
 import json
 import xml.etree.ElementTree as ET
+from collections.abc import Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -24,9 +24,6 @@ from tests.slo.specs import spec
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
     from tests.slo.backend import Backend
 
 pytestmark = pytest.mark.slow

@@ -1,10 +1,9 @@
 """The lines of datadog.yml themselves, run as GitHub runs them, with a Datadog, a GitHub and a repository at hand."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,8 +15,6 @@ from tests.datadog.github_server import GitHubServer
 from tests.slo.specs import spec
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.slo.backend import Backend
 
 pytestmark = pytest.mark.slow

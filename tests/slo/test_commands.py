@@ -1,20 +1,16 @@
 """What `sightline slo` answers: exit codes, and JSON of one shape on success and on failure."""
 
-from __future__ import annotations
-
 import gc
 import io
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_core.cli import run
 from tests.slo.sloth.command import SPEC
 from tests.slo.specs import FULL, SHOP, spec
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.fixture

@@ -1,7 +1,5 @@
 """Compiled specs are reproducible and valid, and their alerts can fire."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,10 +1,9 @@
 """`sightline slo gates`: a gate a service, a rule an SLO, by the very monitors that are compiled of it."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -15,10 +14,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.references import check_references
 from tests.slo.specs import SHOP, spec
 from tests.support.golden import hold
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 GOLDEN = Path(__file__).parent / "golden" / "gates.json"
 NATIVE = """\

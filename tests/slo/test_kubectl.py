@@ -1,7 +1,5 @@
 """What `kubectl get` prints is read like the files that were applied."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Findings about denominators and ratios in PromQL."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_slo.promql.ratios import find_divisions, never_zero

@@ -1,12 +1,11 @@
 """Plan and push against the local backend as it ships: a process, the official client, HTTP."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal
 import subprocess
 import threading
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -17,8 +16,6 @@ from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.caller import Caller
 
 

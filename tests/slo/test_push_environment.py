@@ -1,7 +1,7 @@
 """A push that cannot run reports the cause and a fix, and exits with 2."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -11,9 +11,6 @@ from tests.slo.backend import Proxy, Said
 from tests.slo.specs import spec
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
     from tests.slo.caller import Caller
 
 

@@ -1,7 +1,5 @@
 """What the manual of SLOs shows works as it is printed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

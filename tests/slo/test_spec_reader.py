@@ -1,7 +1,5 @@
 """All errors of a spec are reported together, with their locations."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,8 +1,7 @@
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from werkzeug.security import generate_password_hash
@@ -10,9 +9,6 @@ from werkzeug.security import generate_password_hash
 from sightline_storefront.app import create
 from tests.storefront.processes import NAMES, Shop, open_shop
 from tests.support.service import Asked, Peer, Reply, Service, peer, running
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MUG = {"id": "mug", "name": "Blue <mug>", "description": "Stoneware & glaze", "price": 990, "currency": "EUR"}
 NOT_FOUND: Reply = (404, {"type": "/problems/not-found", "title": "Not found", "status": 404, "detail": "None."})

@@ -1,23 +1,19 @@
 """The shop's seven processes, for the tests that need all of it."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import urllib.error
 import urllib.request
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from tests.support.process import Process, process
 from tests.support.servers.ports import free
 from tests.support.service import TOKEN
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 NAMES = ("catalog", "cart", "orders", "payments", "fulfilment", "storefront")
 GOOD = "4242424242424242"

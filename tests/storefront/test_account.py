@@ -1,16 +1,9 @@
 """The account page: the orders of this browser, and of no other."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import pytest
 
 from sightline_storefront.account import MAX_ORDERS, ORDERS_COOKIE
-from tests.storefront.conftest import Browser
-
-if TYPE_CHECKING:
-    from tests.storefront.conftest import Front
+from tests.storefront.conftest import Browser, Front
 
 ORDER = {"state": "accepted", "total": 990, "currency": "EUR", "items": []}
 

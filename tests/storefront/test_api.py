@@ -1,7 +1,5 @@
 """The JSON API forwards responses and the authenticated kind of traffic."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

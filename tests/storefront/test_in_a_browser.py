@@ -1,15 +1,11 @@
 """The shop in a real browser: usable at a desk and on a phone, without a script, for everybody."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from tests.storefront.conftest import PASSWORD
-
-if TYPE_CHECKING:
-    from tests.storefront.processes import Shop
+from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 

@@ -1,10 +1,7 @@
 """The pages: a purchase without a script, forms that only they can send, and errors for people."""
 
-from __future__ import annotations
-
 import re
 from html.parser import HTMLParser
-from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import given
@@ -12,10 +9,7 @@ from hypothesis import strategies as st
 
 from sightline_storefront.csrf import CART_COOKIE, COOKIE
 from sightline_storefront.pages import money
-from tests.storefront.conftest import HTML, Browser
-
-if TYPE_CHECKING:
-    from tests.storefront.conftest import Front
+from tests.storefront.conftest import HTML, Browser, Front
 
 CARD = "4242 4242 4242 4242"
 

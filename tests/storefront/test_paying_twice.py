@@ -1,18 +1,12 @@
 """A customer with a real browser clicks twice or uses two tabs, in the whole shop with slow payments."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import pytest
 
-from tests.storefront.processes import GOOD
+from tests.storefront.processes import GOOD, Shop
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 

@@ -1,7 +1,5 @@
 """Signing in and out, and the log of the attempts."""
 
-from __future__ import annotations
-
 import json
 import threading
 from concurrent.futures import ThreadPoolExecutor

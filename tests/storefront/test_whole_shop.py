@@ -1,21 +1,15 @@
 """The whole shop as it runs: seven processes, a purchase through all of them, and services killed under it."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from http.client import HTTPConnection
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import pytest
 
-from tests.storefront.processes import GOOD
+from tests.storefront.processes import GOOD, Shop
 from tests.support.service import TOKEN
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 

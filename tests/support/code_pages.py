@@ -1,12 +1,9 @@
 """The pages of docs/checks: one for each family of codes, made of what the codes say of themselves."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_core.codes import Code
 
 FAMILIES = {

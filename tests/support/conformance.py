@@ -1,7 +1,5 @@
 """Where recordings of the real vendor are, if they are: they are not part of the repository."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

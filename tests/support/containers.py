@@ -1,27 +1,21 @@
 """Runs a server by testcontainers where a Docker engine can, and an embedded one elsewhere."""
 
-from __future__ import annotations
-
 import os
 import re
 import socket
 import threading
 import time
-from contextlib import ExitStack, contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
 
 from tests.support.waiting import wait_until
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from contextlib import AbstractContextManager
-
-T = TypeVar("T")
 ROOT = Path(__file__).parents[2]
 MODE_VARIABLE = "SIGHTLINE_TEST_CONTAINERS"
 IMAGES = {
@@ -48,7 +42,7 @@ class Engine:
     failed: set[str] = field(default_factory=set)
 
     @contextmanager
-    def provide(
+    def provide[T](
         self, server: str, container: AbstractContextManager[T], embedded: AbstractContextManager[T]
     ) -> Iterator[T]:
         """Enter `container`, or `embedded` if that fails. Errors of the block itself are never caught."""

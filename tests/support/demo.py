@@ -1,7 +1,5 @@
 """Starts the demo, and checks a whole run of it."""
 
-from __future__ import annotations
-
 import ipaddress
 import json
 import os

@@ -3,19 +3,15 @@
 Some imports are local, because each extra is also tested without the packages of the others.
 """
 
-from __future__ import annotations
-
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from tests.support.containers import ENGINE
 from tests.support.intakes import LocalBackend, agent_server, collector_server, serve_backend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @pytest.fixture(scope="session")

@@ -1,12 +1,7 @@
 """Golden files: what a test produced once, was read by a person, and must not change unnoticed."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
 
 UPDATE = bool(os.environ.get("SIGHTLINE_UPDATE_GOLDEN"))
 """Set by `make update`: goldens are written anew, and the difference is read before it is committed."""

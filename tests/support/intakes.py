@@ -4,15 +4,15 @@ Elsewhere, the backend's own ports are the agent and the collector. The containe
 the backend listens on loopback only.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 import subprocess
 import time
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlencode
 from urllib.request import urlopen
 
@@ -22,11 +22,6 @@ from tests.support.containers import ENGINE, ROOT
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import ports
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from contextlib import AbstractContextManager
-    from pathlib import Path
 
 AGENT_CHECKS = ("trace_count_header", "meta_tracer_version_header", "trace_content_length")
 

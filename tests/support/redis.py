@@ -1,21 +1,17 @@
 """A real Redis of one's own, for as long as a block."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import redis
 
 from tests.support.containers import ENGINE
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @contextmanager
@@ -54,5 +50,5 @@ def _answers(url: str) -> bool:
     try:
         with redis.Redis.from_url(url, socket_timeout=2) as client:
             return bool(client.ping())
-    except (redis.ConnectionError, redis.TimeoutError):
+    except redis.ConnectionError, redis.TimeoutError:
         return False

@@ -1,7 +1,5 @@
 """Security incidents as `sightline secops` sends them."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, replace
 
 from sightline_secops.model.incidents import Incident, Reason, Step

@@ -1,15 +1,16 @@
 """A service's own app as its tests see it: its client, its database's rows, and its peers played over real HTTP."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from flask import Flask
 from flask.testing import FlaskClient
 from sqlalchemy import create_engine, text
 
@@ -17,10 +18,6 @@ from sightline_service.settings import ServiceSettings
 from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-
-    from flask import Flask
     from werkzeug.test import TestResponse
 
 TOKEN = "admin-token-of-the-tests"

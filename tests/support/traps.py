@@ -1,15 +1,10 @@
 """Sockets that a vendor's client would send to if it believed the planted settings; they count what arrives."""
 
-from __future__ import annotations
-
 import socket
 import threading
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 KEY = "0123456789abcdef0123456789abcdef"
 

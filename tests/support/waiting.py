@@ -1,21 +1,14 @@
 """The one way in which tests wait for a condition. It needs the standard library only."""
 
-from __future__ import annotations
-
 # Bound at import, so that a test which patches `time.sleep` or `time.monotonic` does not change a wait.
+from collections.abc import Callable
 from time import monotonic, sleep
-from typing import TYPE_CHECKING, TypeVar
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-T = TypeVar("T")
 
 DEADLINE_S = 60
 """How long anything may take before a test calls it stuck. Only a failing test waits this long."""
 
 
-def wait_until(
+def wait_until[T](
     check: Callable[[], T | None],
     what: str | Callable[[], object] = "",
     *,

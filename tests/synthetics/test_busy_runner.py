@@ -1,7 +1,5 @@
 """A runner on an overloaded machine pages for the site only if the site is down. It takes 13 minutes."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,21 +1,18 @@
 """One real Vault server for a module that changes all of it."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_vault.client import Connection, Secret, VaultClient
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.model.cluster import AuditDevice
 from tests.support.servers.fixtures import require
 from tests.vault.configuration.canned import hub
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault import VaultNode
     from tests.support.servers.vault_cluster import VaultCluster

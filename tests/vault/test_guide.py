@@ -1,7 +1,5 @@
 """The specs in the guides of docs/vault have no finding."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 

@@ -3,9 +3,8 @@
 Generated JSON has no lines to point to, so the rules here repeat Datadog's rules for widgets with the widget's title.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce
 from operator import getitem
@@ -15,14 +14,12 @@ from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import Finding, rule, rules_in
 from sightline_datadog.checks import RuleProblem, check, dashboards, find_schema_problems
 from sightline_datadog.document_fields import texts, widgets
+from sightline_datadog.documents import Document
 from sightline_datadog.query import parse_formula, parse_metric_query
 from sightline_datadog.schema.problems import ProblemType
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_core.yaml_document import Path
-    from sightline_datadog.documents import Document
 
 MIN_CHART_WIDTH = 4
 _REPEATED = {

@@ -1,7 +1,6 @@
 """The commands `sightline dashboards`."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -21,8 +20,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.options import json_option, plan_options, push_options
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_datadog.push_request import PushRequest
 
 

@@ -1,7 +1,5 @@
 """Builds the dashboards of a directory and checks them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Places widgets in groups, from left to right and then in the next row, without overlaps."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Imports the Python files of a directory and builds their dashboards. A failure concerns only its own file."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping

@@ -1,7 +1,6 @@
 """Limits a plan to the valid dashboards of one source. All others are neither changed nor deleted."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -11,13 +10,11 @@ from sightline_dashboards.source_marks import read_source
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import Mark
 from sightline_datadog.planner import select_documents
+from sightline_datadog.sync.plan import Plan
+from sightline_datadog.sync.remote import RemoteObject
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
     from sightline_datadog.push_request import Compare, PushRequest
-    from sightline_datadog.sync.plan import Plan
-    from sightline_datadog.sync.remote import RemoteObject
 
 OTHER_SOURCE = Code(
     "DASH005",

@@ -1,7 +1,5 @@
 """The widgets that most services need, each in one line. `sightline init --discover` writes calls of them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from sightline_core.log_status import ERROR_STATUSES

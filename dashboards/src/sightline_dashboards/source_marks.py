@@ -3,23 +3,20 @@
 The source is a line of the description, because dashboards only take tags of teams. The shop's dashboard has none.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from sightline_core.git import name_repository, query_git
 from sightline_dashboards.loader import SAMPLES
+from sightline_datadog.documents import Document
 from sightline_datadog.ownership import without_mark
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_datadog.documents import Document
     from sightline_datadog.sync.remote import RemoteObject
 
 _LABEL = "Sightline source: "

@@ -1,19 +1,15 @@
 """Functions that return Datadog's widgets."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.variables import VARIABLE
 from sightline_datadog.query import parse_metric_query, tree
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    Queries = Mapping[str, str | Mapping[str, Any]]
-    """By the names that formulas use: metric queries, or Datadog's JSON of queries of any data source."""
+type Queries = Mapping[str, str | Mapping[str, Any]]
+"""By the names that formulas use: metric queries, or Datadog's JSON of queries of any data source."""
 
 COLUMNS = 12
 """The width of an `ordered` dashboard."""

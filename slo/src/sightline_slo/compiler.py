@@ -1,8 +1,7 @@
 """Reads and checks specs, and generates the objects for Datadog."""
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -16,13 +15,10 @@ from sightline_slo.gate import policy
 from sightline_slo.model import Backend, Slo, Spec
 from sightline_slo.specs import Context
 from sightline_slo.specs import read as read_spec
-from sightline_slo.windows import default
+from sightline_slo.windows import Catalogue, default
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_datadog.documents import Document
-    from sightline_slo.windows import Catalogue
 
 
 _UNSUPPORTED = support.Fidelity.UNSUPPORTED

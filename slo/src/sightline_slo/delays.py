@@ -3,17 +3,10 @@
 Without a delay, the short window of a burn-rate alert on such a metric is always empty, and the alert never fires.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S, get_lateness_s
-from sightline_slo.model import Backend, Severity
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_slo.model import AlertMonitor, Sli, Slo, Window
+from sightline_slo.model import AlertMonitor, Backend, Severity, Sli, Slo, Window
 
 MAX_DELAY_S = 86400
 

@@ -3,8 +3,6 @@
 The compiler writes it, and an investigation reads it. Its value has only characters that Datadog keeps in a tag.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

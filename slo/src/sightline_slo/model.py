@@ -1,7 +1,6 @@
 """The common model of SLOs, independent of the format of the spec and of the backend."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from math import inf
@@ -10,8 +9,6 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import format_duration
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_slo.telemetry.otel import OtelRequests
     from sightline_slo.testing.notation import Series

@@ -1,7 +1,5 @@
 """Compiles the SLOs of a project's part with its options, so that every command sees the same ones."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

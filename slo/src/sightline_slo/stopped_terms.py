@@ -1,7 +1,5 @@
 """Finds where one term of a total, such as `A` in `A + B`, has stopped in a long history. The sum hides that."""
 
-from __future__ import annotations
-
 import itertools
 from bisect import bisect_left, bisect_right
 from collections import defaultdict

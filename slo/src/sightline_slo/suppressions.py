@@ -1,8 +1,7 @@
 """`suppress:` of an SLO hides its warnings and infos. A suppression that is unused or has expired is a warning."""
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -10,8 +9,6 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.lookup_indexes import SpanIndex
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-
     from sightline_slo.model import Slo, Suppression
 
 UNUSED = Code(

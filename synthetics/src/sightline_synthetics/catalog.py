@@ -1,7 +1,5 @@
 """Loads the journeys and probes of a directory, and selects among them."""
 
-from __future__ import annotations
-
 import os
 import uuid
 from collections.abc import Mapping, Sequence

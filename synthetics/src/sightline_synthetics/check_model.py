@@ -1,15 +1,12 @@
 """What journeys and probes have in common: a name, a schedule and an owner."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
     from sightline_core.diagnostics import Diagnostic, Span
 
 NAME = re.compile(r"[a-z][a-z0-9-]{0,39}")

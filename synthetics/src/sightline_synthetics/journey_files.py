@@ -1,7 +1,5 @@
 """The files of a directory of journeys, and whether they have changed."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Checks for the internal names of Playwright, pytest and locust, which any of their releases may change."""
 
-from __future__ import annotations
-
 from importlib.metadata import version
 from operator import attrgetter
 

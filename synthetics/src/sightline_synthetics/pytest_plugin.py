@@ -1,7 +1,5 @@
 """The markers and the fixture `visit`. For runs with pytest alone, add `-p sightline_synthetics.pytest_plugin`."""
 
-from __future__ import annotations
-
 import os
 from contextlib import nullcontext
 from types import SimpleNamespace

@@ -1,9 +1,8 @@
 """The results of `journeys run` as text, as findings for GitHub, and as JUnit XML."""
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_synthetics import codes
 from sightline_synthetics.results import Cause, RunResult, StepResult
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_synthetics.check_model import Check
 
 _FINDINGS = {

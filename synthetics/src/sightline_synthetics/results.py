@@ -1,7 +1,5 @@
 """The result of one run of a journey or a probe."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, fields
 from enum import StrEnum

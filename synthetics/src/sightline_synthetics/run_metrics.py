@@ -1,7 +1,6 @@
 """How runs count: in metrics, and in the state of a check at a location."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import reduce
 from typing import TYPE_CHECKING
@@ -10,8 +9,6 @@ from sightline_synthetics.results import Cause, RunResult, Verdict
 from sightline_telemetry.signals import JOURNEY_FLAKY, JOURNEY_RUNS, JOURNEY_UNANSWERED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_synthetics.check_model import Check
 
 FAILURES = 2

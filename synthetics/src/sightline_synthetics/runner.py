@@ -1,21 +1,18 @@
 """Runs journeys and probes."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Self
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import is_http_url, without_credentials
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.journeys.runner import JourneyRunner
 from sightline_synthetics.probes.model import HeartbeatProbe, Heartbeats, Probe
 from sightline_synthetics.probes.runner import ProbeRunner
+from sightline_synthetics.results import RunResult, StepResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_synthetics.check_model import Check
-    from sightline_synthetics.results import RunResult, StepResult
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
 

@@ -1,15 +1,16 @@
 """Chooses the tag `env` of a runner. If its monitors read another one, an outage sends no page."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import ChainMap
+from collections.abc import Mapping
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_valid_project, is_project_file, list_candidates
+from sightline_core.project.model import Project
 from sightline_core.project.spec import JourneysSpec
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.sent_env import (
@@ -24,11 +25,7 @@ from sightline_synthetics.telemetry import SERVICE
 from sightline_telemetry.settings import from_env, read_env_variables
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
     from sightline_core.console import Console
-    from sightline_core.project.model import Project
 
 ENV_VARIABLE = "SIGHTLINE_ENV"
 _VALID_ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")

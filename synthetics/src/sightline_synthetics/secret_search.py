@@ -3,8 +3,6 @@
 The text is decoded layer by layer, since the encodings of a secret are too many to list.
 """
 
-from __future__ import annotations
-
 import base64
 import html
 import json

@@ -1,7 +1,5 @@
 """Reads secrets by their names, and redacts their values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The settings of a runner."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Sends a trace and metrics for each run."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator, Mapping

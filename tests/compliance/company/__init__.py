@@ -1,16 +1,11 @@
 """An invented company that passes every check, and for each check a change that makes only it fail."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
 from tests.compliance.company import development, operations
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)
 VIOLATIONS = {**development.VIOLATIONS, **operations.VIOLATIONS}

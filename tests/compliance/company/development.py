@@ -1,7 +1,5 @@
 """The company's source code, reports, releases and GitHub repository, all below `development/`."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shutil

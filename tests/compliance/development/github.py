@@ -1,7 +1,5 @@
 """What GitHub says about a well-kept repository, in the shapes of its OpenAPI description."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 NAME = "example/shop"

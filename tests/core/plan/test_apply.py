@@ -1,9 +1,7 @@
 """The result and the output of applying a plan, also if it ends early."""
 
-from __future__ import annotations
-
 import io
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 import pytest
 
@@ -12,9 +10,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.plan.apply import Outcome, Result, apply_and_report, apply_levels
 from sightline_core.plan.changes import Action, Change, Plan
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 PLAN = Plan(
     (

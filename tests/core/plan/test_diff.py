@@ -1,7 +1,5 @@
 """Differences between values: as few as possible, and without secrets."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What differs between two long texts is visible, wherever it is."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

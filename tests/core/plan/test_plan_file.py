@@ -1,9 +1,8 @@
 """Saving plans, and refusing files that are not valid plans."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -11,9 +10,6 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.plan.plan_file import PlanFormat, find_outdated, parse, save
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 CODE = Code("CORE999", "invalid saved plan", "The file is no plan.", fix="Plan again.")
 FORMAT = PlanFormat("clusters-plan", 3, CODE, "plan --out FILE", "set CLUSTER")

@@ -1,7 +1,5 @@
 """A plan as text."""
 
-from __future__ import annotations
-
 from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.plan.diff import FieldChange
 from sightline_core.plan.printer import PlanPrinter

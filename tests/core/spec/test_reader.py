@@ -1,7 +1,5 @@
 """Reading specs as dataclasses, and reporting mistakes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, ClassVar, Literal

@@ -1,7 +1,5 @@
 """The descriptions of fields, from their annotations."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

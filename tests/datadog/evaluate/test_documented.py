@@ -1,24 +1,19 @@
 """Every worked example of Datadog's documentation, to the digit."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
-from sightline_datadog.evaluate.interface import History
+from sightline_datadog.evaluate.interface import Group, History, MonitorResult, Sources
 from sightline_datadog.evaluate.metric_slo import Target
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.evaluate.thresholds import Thresholds, held_states
 from sightline_datadog.query import parse_metric_query
+from sightline_datadog.query.tree import Comparator
 from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources, value
-
-if TYPE_CHECKING:
-    from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
-    from sightline_datadog.query.tree import Comparator
 
 ELEVEN = int(dt.datetime(2018, 3, 13, 11, tzinfo=dt.UTC).timestamp())
 SPARSE = int(dt.datetime(2019, 3, 29, 11, tzinfo=dt.UTC).timestamp())

@@ -1,26 +1,19 @@
 """Every kind of monitor and SLO, and what each does without data."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import pytest
 
 from sightline_datadog.evaluate.cadence import cadence_of, evaluation_times
 from sightline_datadog.evaluate.corrections import corrected_intervals
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import History
+from sightline_datadog.evaluate.interface import Group, History
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo, statuses
-from sightline_datadog.evaluate.states import State
+from sightline_datadog.evaluate.states import Evaluation, State
 from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources, value
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import Evaluation
 
 OK, WARN, ALERT, NO_DATA, NOT_EVALUATED = State.OK, State.WARN, State.ALERT, State.NO_DATA, State.NOT_EVALUATED
 

@@ -1,25 +1,20 @@
 """What holds of any monitor and any series: monotonicity, invariance; and a replay equals single evaluations."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace as changed
 from itertools import chain
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from sightline_datadog.evaluate.cadence import evaluation_times
+from sightline_datadog.evaluate.memory_source import Column
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.replay import replay, same_result
 from sightline_datadog.evaluate.states import State
 from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_datadog.evaluate.memory_source import Column
 
 # Powers of two and their sums: what is added in another order is the same to the last digit.
 NUMBERS = st.one_of(st.none(), st.integers(-8, 8).map(lambda each: each / 4))

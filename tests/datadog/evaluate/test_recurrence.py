@@ -1,7 +1,5 @@
 """Rules by which times come again: the same as dateutil's, and an end to those that have none."""
 
-from __future__ import annotations
-
 import datetime as dt
 import zoneinfo
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """docs/datadog/monitor-semantics.md says how sure each behaviour is, and each has a test that exists."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,18 +1,13 @@
 """Monitors, series and sources in a line each."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import evaluate
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_datadog.evaluate.source import MetricKind
-    from sightline_datadog.evaluate.states import Evaluation
+from sightline_datadog.evaluate.source import MetricKind
+from sightline_datadog.evaluate.states import Evaluation
 
 NOW = 1_700_006_400
 

@@ -3,23 +3,18 @@
 python -m tests.datadog.query.fuzz [inputs] [seed]
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections import Counter
+from collections.abc import Callable
 from random import Random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.query import canonical, guessed_type, parse_formula, parse_metric_query, read_monitor_query
+from sightline_datadog.query.problems import Problem
 from tests.datadog.query.samples import FORMULAS, METRICS, MONITORS
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_datadog.query.problems import Problem
-
-    Parse = Callable[[str], tuple[Any, tuple[Problem, ...]]]
+type Parse = Callable[[str], tuple[Any, tuple[Problem, ...]]]
 
 PIECES = (
     "(", ")", "{", "}", ",", ":", ".", "*", "!", "-", "+", "/", "&&", "||", "'", '"', "\\", '\\"', "[", "]", "=", ">",

@@ -1,9 +1,7 @@
 """`sightline datadog query check` on arguments, files and standard input, as text and as JSON."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -13,9 +11,6 @@ from sightline_datadog.cli import main
 from sightline_datadog.query import guessed_type
 from sightline_datadog.query_check import MONITOR_TYPES
 from tests.datadog.query.samples import MONITORS
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def run(*arguments: str, stdin: str = "") -> tuple[int, str, str]:

@@ -1,7 +1,5 @@
 """What the dialects of monitors mean, and where they are wrong."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

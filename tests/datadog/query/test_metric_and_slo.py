@@ -1,7 +1,5 @@
 """Queries parse, print back equal, and say where they are wrong."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Whatever Datadog took parses, and prints back as it was but for white space."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_datadog.query import canonical, guessed_type, parse_metric_query, read_monitor_query, tree

@@ -1,22 +1,18 @@
 """The shop in containers serves an order; its trace and every service's lines arrive. Run by `make compose-test`."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
 import time
 import uuid
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 from urllib.parse import urlencode
 
 import pytest
 import urllib3
 from tests.support.visitor import Visitor
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SHOP = f"http://127.0.0.1:{os.environ['STOREFRONT_PORT']}"
 CONSOLE = f"http://127.0.0.1:{os.environ['CONSOLE_PORT']}"
@@ -43,7 +39,7 @@ def tolerate(look: Callable[[], Any]) -> Callable[[], Any]:
     def check() -> Any:
         try:
             return look()
-        except (urllib3.exceptions.HTTPError, ValueError):
+        except urllib3.exceptions.HTTPError, ValueError:
             return None
 
     return check

@@ -138,7 +138,7 @@ def test_what_is_said(status, events, reason, resources, starts, *, answers):
         answers["list_stack_resources"] = {"StackResourceSummaries": resources}
     said = list(read(answers, status, events, reason).describe())
     assert len(said) == len(starts), said
-    assert all(map(str.startswith, said, starts)), said
+    assert all(map(str.startswith, said, starts, strict=False)), said
 
 
 @pytest.mark.parametrize(

@@ -202,7 +202,7 @@ SSM = SAME | {"Parameters": {"Ami": {"Type": "AWS::SSM::Parameter::Value<String>
 def test_the_notes(deployed, wanted, env, starts):
     notes = plan(deployed, wanted, env()).notes
     assert len(notes) == len(starts), notes
-    assert all(map(str.startswith, notes, starts)), notes
+    assert all(map(str.startswith, notes, starts, strict=False)), notes
 
 
 def test_a_deployment_names_the_required_parameters_and_the_users_tags():

@@ -1,9 +1,8 @@
 """Ask which ports one pod may reach at another."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_kube.flows.checker import Proof, prove
 from sightline_kube.flows.declarations import VERSION, Declared, read_declared
@@ -12,9 +11,6 @@ from sightline_kube.flows.ports import NONE, Ports, parse
 from sightline_kube.flows.reachability import Graph, Reach
 from tests.kube.objects import bundle, text
 from tests.support import fast_yaml as yaml
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def declaration(flows: list[dict[str, Any]], peers: Mapping[str, Any]) -> str:

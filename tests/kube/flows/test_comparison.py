@@ -1,7 +1,5 @@
 """Computed flows are compared with the declared ones, each difference with its reason and its place."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Sets of ports behave as sets, and parse back from their text."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

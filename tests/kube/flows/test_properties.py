@@ -1,22 +1,17 @@
 """What holds of any policies: allowing adds, order does not matter, a policy without rules only takes away."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from sightline_kube.flows.policies import DIRECTIONS, Policy, read_policy
+from sightline_kube.flows.endpoints import Topology
+from sightline_kube.flows.policies import DIRECTIONS, Policy, Rule, read_policy
+from sightline_kube.flows.ports import Ports
 from tests.kube.flows.helpers import outside, reaches
 from tests.kube.objects import bundle, pod, policy
-
-if TYPE_CHECKING:
-    from sightline_kube.flows.endpoints import Topology
-    from sightline_kube.flows.policies import Rule
-    from sightline_kube.flows.ports import Ports
 
 LABELS = st.sampled_from(
     [{}, {"matchLabels": {"app": "a"}}, {"matchLabels": {"app": "b"}}, {"matchLabels": {"app": "c"}}]

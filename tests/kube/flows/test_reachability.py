@@ -1,7 +1,5 @@
 """A policy allows what Kubernetes' documentation says it allows."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

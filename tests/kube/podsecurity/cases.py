@@ -3,16 +3,12 @@
 The API server must say the same of each, which another test asks where there is one.
 """
 
-from __future__ import annotations
-
 import copy
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_kube.podsecurity.control_model import Profile
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 GOOD: dict[str, Any] = {
     "apiVersion": "v1",

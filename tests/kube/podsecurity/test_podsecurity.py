@@ -1,7 +1,5 @@
 """The Pod Security Standards say of each pod what an API server would."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Commands are compared with what their programs have."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_kube.runbooks.commands import check_script

@@ -1,17 +1,12 @@
 """Pages: sections, links, anchors, blocks."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_kube.runbooks import check
 from sightline_kube.runbooks.links import Folder
 from sightline_kube.runbooks.markdown import read_page
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SECTIONS = "".join(f"## {each}\n\nwords\n\n" for each in ("Symptoms", "Impact", "Diagnosis", "Repair", "Verification"))
 

@@ -1,7 +1,5 @@
 """Every call in a script is found, as a shell would find it."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_kube.runbooks.markdown import read_page

@@ -4,8 +4,6 @@ A recording is a folder of `golden`: `index.json` has the requests and the datag
 tracer's own bytes, and `output.txt` is the service's standard output.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Start the service `billing` of each language, and send it requests. See README.md."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import socket

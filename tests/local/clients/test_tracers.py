@@ -1,7 +1,5 @@
 """What the tracers of Node.js, Java and Go send gives the right numbers, both live and from their recordings."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import time

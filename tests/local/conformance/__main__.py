@@ -1,7 +1,5 @@
 """Write `docs/local/conformance.md` anew from the recordings that are there."""
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

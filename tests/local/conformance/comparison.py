@@ -1,13 +1,9 @@
 """Compares Datadog's responses with the backend's, ignoring IDs and timestamps."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from collections.abc import Iterator
+from typing import Any
 
 _VOLATILE = re.compile(
     r"id|.*_(id|at|ts|date|timestamp)|created|modified|.*_(created|modified)|uuid|(.*_)?url|org_id|handle|email|icon|name_of"

@@ -1,19 +1,15 @@
 """Finds and reads the recordings, and groups their requests by resource."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 from tests.support import fast_yaml
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _FAMILIES = {
     "dashboards": r"/api/v1/dashboard(/(?!(public|lists)(/|$))[^/]+)?",

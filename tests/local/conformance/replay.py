@@ -1,12 +1,13 @@
 """Replays a recording, with the backend's IDs in place of Datadog's."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
+
+from starlette.types import ASGIApp
 
 from sightline_local.access_control import AccessRules
 from sightline_local.apps import create_api_app
@@ -16,14 +17,10 @@ from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Runs
 from sightline_local.intake import Intake
+from sightline_local.store import Store
 from tests.local.conformance.comparison import differences
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from starlette.types import ASGIApp
-
-    from sightline_local.store import Store
     from tests.local.conformance.recordings import Exchange, Recording
 
 

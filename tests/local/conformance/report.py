@@ -1,14 +1,11 @@
 """The scoreboard and the list of misses, as text and as the page of the documentation."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from tests.local.conformance.recordings import Recording
     from tests.local.conformance.replay import ReplayResult
 

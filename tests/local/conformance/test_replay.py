@@ -1,22 +1,15 @@
 """The local backend against recorded conversations with Datadog."""
 
-from __future__ import annotations
-
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_local.store import Store
-from tests.local.conformance.recordings import recordings
-from tests.local.conformance.replay import replay
+from tests.local.conformance.recordings import Recording, recordings
+from tests.local.conformance.replay import ReplayResult, replay
 from tests.local.conformance.report import WANTED, fingerprint, page, scoreboard, share
 from tests.support.conformance import ROOT, conformance
-
-if TYPE_CHECKING:
-    from tests.local.conformance.recordings import Recording
-    from tests.local.conformance.replay import ReplayResult
 
 pytestmark = pytest.mark.slow
 

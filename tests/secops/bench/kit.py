@@ -1,7 +1,5 @@
 """A small invented set in the form of the public one."""
 
-from __future__ import annotations
-
 import json
 import uuid
 

@@ -1,7 +1,5 @@
 """The episodes of `reserve` are held out and only generated here: they are never scored, and no test names them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 

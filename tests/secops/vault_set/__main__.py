@@ -1,7 +1,5 @@
 """Makes a set: `python -m tests.secops.vault_set SCENARIOS FOLDER`."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -4,16 +4,13 @@ Addresses are private, or from the ranges for documentation. 10.20 is the office
 10.50 the build servers. Some people work from public addresses, so a public address alone means nothing.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from tests.secops.vault_set.server import Vault
 
 TEAMS = {"shop": ("storefront", "catalog", "cart"), "billing": ("orders", "payments"), "data": ("reporting",)}

@@ -1,8 +1,6 @@
 """Honest work that happens once and looks unusual. An alert on it is a false one, but an understandable one."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from random import Random
 
 from tests.secops.vault_set.company import (
     PEOPLE,
@@ -18,12 +16,7 @@ from tests.secops.vault_set.company import (
 )
 from tests.secops.vault_set.routine import LEAVER, LEAVES, run_service, schedule_day
 from tests.secops.vault_set.scenario import Scenario, collect_into
-from tests.secops.vault_set.world import DAYS, HOUR, MINUTE
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from tests.secops.vault_set.world import Activity, World
+from tests.secops.vault_set.world import DAYS, HOUR, MINUTE, Activity, World
 
 HARMLESS: list[Scenario] = []
 harmless = collect_into(HARMLESS)

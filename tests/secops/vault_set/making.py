@@ -1,22 +1,16 @@
 """Plays a module of scenarios over the routine, and writes the log and the truth."""
 
-from __future__ import annotations
-
 import gzip
 import json
+from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.secops.vault_set.harmless import HARMLESS
 from tests.secops.vault_set.routine import schedule_routine
-from tests.secops.vault_set.scenario import load_scenarios
+from tests.secops.vault_set.scenario import Scenario, load_scenarios
 from tests.secops.vault_set.server import start_vault
 from tests.secops.vault_set.world import DAY, World
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.secops.vault_set.scenario import Scenario
 
 LOG = "logs/audit.jsonl.gz"
 

@@ -1,18 +1,14 @@
 """Reads the audit log after each request, and moves its entries into the simulated calendar."""
 
-from __future__ import annotations
-
 import json
 import re
 import time
 from bisect import bisect_right
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from tests.secops.vault_set.server import to_loopback
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 START = datetime(2026, 3, 2, tzinfo=UTC)
 """A Monday. Simulated times are seconds since then."""

@@ -1,10 +1,7 @@
 """What people and workloads do every day. `load` scales how often; at 1, it is about a thousand requests a day."""
 
-from __future__ import annotations
-
 import base64
 from random import Random
-from typing import TYPE_CHECKING
 
 from tests.secops.vault_set.company import (
     PEOPLE,
@@ -18,10 +15,7 @@ from tests.secops.vault_set.company import (
     list_secrets,
     make_value,
 )
-from tests.secops.vault_set.world import DAY, DAYS, HOUR, MINUTE
-
-if TYPE_CHECKING:
-    from tests.secops.vault_set.world import Activity, Client, World
+from tests.secops.vault_set.world import DAY, DAYS, HOUR, MINUTE, Activity, Client, World
 
 PLAINTEXT = {"plaintext": base64.b64encode(b"invented").decode()}
 LEAVER, LEAVES = "user-08", 7

@@ -1,22 +1,15 @@
 """A labelled activity, and the modules in `scenarios/` that define them."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
+from random import Random
 
-from tests.secops.vault_set.world import DAY, HOUR
+from tests.secops.vault_set.world import DAY, HOUR, Activity, World
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from random import Random
-
-    from tests.secops.vault_set.world import Activity, World
-
-    Play = Callable[[World, Random], Activity]
+type Play = Callable[[World, Random], Activity]
 
 
 @dataclass(frozen=True)

@@ -1,20 +1,15 @@
 """A new Vault server with Raft storage and Shamir keys, and connections to it from chosen loopback addresses."""
 
-from __future__ import annotations
-
 import http.client
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from tests.support.servers import ports
 from tests.support.servers.json_requests import Answer
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 HOST = "127.0.0.1"
 

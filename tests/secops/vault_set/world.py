@@ -3,20 +3,16 @@
 An activity is a generator that sends requests and yields the simulated seconds that it then waits.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import count
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.secops.vault_set.company import PEOPLE, WORKLOADS, set_up
 from tests.secops.vault_set.recording import Recording
-
-if TYPE_CHECKING:
-    from tests.secops.vault_set.server import Vault
-    from tests.support.servers.json_requests import Answer
+from tests.secops.vault_set.server import Vault
+from tests.support.servers.json_requests import Answer
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 DAYS = 10

@@ -1,7 +1,5 @@
 """Makes a set: `python -m tests.secops.work_set SCENARIOS FOLDER`."""
 
-from __future__ import annotations
-
 import importlib
 import tempfile
 from pathlib import Path

@@ -1,17 +1,16 @@
 """A real control plane, the commands that people type at it, and the audit entries that each command leaves."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import shlex
 import subprocess
 import time
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.secops.vault_set.company import PEOPLE
 from tests.secops.work_set.nodes import NODES, SCHEDULER, serve_kubelet, tend_pods
@@ -20,9 +19,6 @@ from tests.support.servers.kube_apiserver import KubeApiServer, kube_apiserver
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 HERE = Path(__file__).parent
 MANAGER = "system:kube-controller-manager"

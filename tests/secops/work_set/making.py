@@ -1,12 +1,11 @@
 """Plays a plan over the routines of the cluster and of Vault, and writes the logs and the truth."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re
 import uuid
 from datetime import datetime
+from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
@@ -21,8 +20,6 @@ from tests.secops.work_set.cluster import Step, start_cluster
 from tests.secops.work_set.nodes import NODES
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.secops.work_set.plan import Plan
 
 Labels = dict[str, dict[str, list[str]]]

@@ -1,19 +1,16 @@
 """Stand-ins for the scheduler and the kubelets. They send real requests, but run no container."""
 
-from __future__ import annotations
-
 import ssl
 import threading
+from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers.tls import Authority
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
     from tests.secops.work_set.cluster import Cluster
 
 NODES = {f"node-{number}": f"10.40.0.{10 + number}" for number in (1, 2, 3)}

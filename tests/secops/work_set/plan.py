@@ -1,7 +1,5 @@
 """The chores and misuses of a set, and when they happen."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,19 +1,12 @@
 """What the cluster holds, and what is done in it every day. Each task is recorded once and then repeated."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from random import Random
 
 from tests.secops.vault_set.company import PEOPLE, WORKLOADS, make_value
 from tests.secops.vault_set.routine import is_workday
 from tests.secops.vault_set.world import DAY, HOUR, MINUTE
-from tests.secops.work_set.cluster import describe
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from random import Random
-
-    from tests.secops.work_set.cluster import Cluster, Step
+from tests.secops.work_set.cluster import Cluster, Step, describe
 
 APPS = {"shop": ("storefront", "cart"), "billing": ("orders", "payments")}
 RELEASES = [(f"{team}-{stage}", app) for team in APPS for stage in ("staging", "production") for app in APPS[team]]

@@ -1,7 +1,5 @@
 """A cluster with Kyverno, a registry, and the private Sigstore that it trusts."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import shlex
@@ -9,7 +7,7 @@ import subprocess
 import sys
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -22,9 +20,6 @@ from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 from tests.support.servers.program import CHECKOUT, need
 from tests.support.servers.tuf_mirror import TufMirror, tuf_mirror
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PROGRAMS = ("kyverno", pytest.param("kyverno-next", marks=pytest.mark.long))
 SETUPS = (

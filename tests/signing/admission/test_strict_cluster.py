@@ -1,7 +1,5 @@
 """Real Kyverno and `sightline verify` judge the same images. Keys sign them, so no Sigstore is needed."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

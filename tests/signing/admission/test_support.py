@@ -1,7 +1,5 @@
 """Measures what each kind of Kyverno's policies verifies. `make update` writes the results into the package."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time

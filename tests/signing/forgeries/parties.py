@@ -1,7 +1,5 @@
 """Those who sign in a scene, honestly or not, and the tools of a forger."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import json

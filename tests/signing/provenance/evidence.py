@@ -1,7 +1,5 @@
 """The full evidence of an artifact that a reusable workflow built."""
 
-from __future__ import annotations
-
 from sightline_signing.provenance.platforms import GITHUB_BUILD
 
 SHOP, COMMIT, MAIN = "https://github.com/acme/shop", "c" * 40, "refs/heads/main"

@@ -1,7 +1,5 @@
 """A registry in this process, any answer of which a test can replace."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import secrets

@@ -1,7 +1,5 @@
 """Archives and OCI layouts for tests."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """A publisher with a key, who writes releases of the product `shop` as cosign would sign them."""
 
-from __future__ import annotations
-
 import json
 
 from sightline_signing import intoto

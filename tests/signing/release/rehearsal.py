@@ -7,8 +7,6 @@ CHECKOUT has the release in `dist`, built for the registry 127.0.0.1:PORT/acme. 
 in `dist`, and the SLSA levels in `dist/levels.json`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

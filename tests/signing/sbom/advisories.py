@@ -1,7 +1,5 @@
 """A database for grype, in its schema 6, with invented advisories about invented packages."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import subprocess

@@ -1,7 +1,5 @@
 """Small SBOMs."""
 
-from __future__ import annotations
-
 import base64
 import json
 

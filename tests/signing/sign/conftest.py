@@ -1,7 +1,5 @@
 """A folder and an environment in which a user signs."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

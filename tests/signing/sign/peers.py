@@ -1,7 +1,5 @@
 """The other programs that sign and verify."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

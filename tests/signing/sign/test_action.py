@@ -1,7 +1,5 @@
 """The GitHub action: its steps are run as a runner would, against a stand-in for GitHub's token endpoint."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The examples on the pages of the codes for refusals to sign are right."""
 
-from __future__ import annotations
-
 import shutil
 
 import pytest

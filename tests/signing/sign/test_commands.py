@@ -1,7 +1,5 @@
 """What the commands decide before cosign signs, and what they say when it fails."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Keyless signing at a private Sigstore, verified by the other programs."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

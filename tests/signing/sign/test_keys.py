@@ -1,7 +1,5 @@
 """Keys in files, in Vault and in KMS, verified by cosign and by us."""
 
-from __future__ import annotations
-
 import json
 import os
 import select

@@ -1,7 +1,5 @@
 """No token, password, key or certificate reaches an output, a file or the arguments of a process."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """Where tokens come from, and whom they stand for."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

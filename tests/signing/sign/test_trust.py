@@ -1,7 +1,5 @@
 """`signing trust`, against a TUF repository on loopback."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

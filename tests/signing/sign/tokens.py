@@ -1,7 +1,5 @@
 """Tokens without a valid signature, and a stand-in for the endpoint that gives a GitHub job its token."""
 
-from __future__ import annotations
-
 import base64
 import json
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A Sigstore without servers: it issues certificates, timestamps and log entries for any time that a test asks for."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

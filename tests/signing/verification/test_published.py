@@ -58,7 +58,7 @@ def verify_case(case, folder):
     try:
         policy = make_policy(folder, signers={"ci": signer}, rules=[rule], sigstore=root)
         return verify_file(artifact, policy, bundles=[case / "bundle.sigstore.json"], **OPTIONS).verified
-    except (AssertionError, SightlineError):  # the case's key or trusted root is invalid
+    except AssertionError, SightlineError:  # the case's key or trusted root is invalid
         return False
 
 

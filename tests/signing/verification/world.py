@@ -1,7 +1,5 @@
 """Signs a file and an image in the formats of cosign, and verifies them."""
 
-from __future__ import annotations
-
 import base64
 import json
 from datetime import timedelta

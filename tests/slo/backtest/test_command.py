@@ -1,11 +1,9 @@
 """`sightline slo backtest`: its table, its JSON, and two versions of a spec on one history."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,9 +11,6 @@ from sightline_core.cli import run
 from tests.slo.builders import NOON
 from tests.slo.specs import spec
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.fixture

@@ -1,7 +1,5 @@
 """All looks at once say what the evaluator says look by look."""
 
-from __future__ import annotations
-
 import json
 import re
 

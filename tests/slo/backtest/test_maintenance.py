@@ -1,7 +1,5 @@
 """What lies in a maintenance calendar counts for nothing."""
 
-from __future__ import annotations
-
 import datetime as dt
 import zoneinfo
 

@@ -1,28 +1,21 @@
 """The engine fires at the very minutes at which Prometheus 3 does: promtool evaluates the emitted rules."""
 
-from __future__ import annotations
-
 import itertools
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
+import numpy as np
 import pytest
+from numpy.typing import NDArray
 
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import derive_series
 from tests.slo.builders import APART, SPLIT, WINDOWS, history, slo, varied
 from tests.slo.status.prometheus import find_promtool
 from tests.support.servers.fixtures import require
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    import numpy as np
-    from numpy.typing import NDArray
-
-    from sightline_slo.model import Slo
 
 MINUTES = 600
 KINDS = {

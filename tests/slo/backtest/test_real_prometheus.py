@@ -1,23 +1,17 @@
 """A history out of a real Prometheus is the history that its counters counted."""
 
-from __future__ import annotations
-
 import json
 import time
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import numpy as np
 import pytest
+from numpy.typing import NDArray
 
 from sightline_core.cli import run
 from sightline_slo.backtest.sources.prometheus import Prometheus
 from tests.slo.builders import APART, slo
 from tests.slo.status.prometheus import serving
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from numpy.typing import NDArray
 
 MINUTES, RESTART = 600, 60
 SPEC = """\

@@ -1,8 +1,6 @@
 """A replay counts pages and tickets, and compares them with incidents."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import numpy as np
 import pytest
@@ -10,13 +8,9 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_slo.backtest.incidents import Incident, read
 from sightline_slo.backtest.replay import replay
+from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend, Severity
 from tests.slo.builders import NOON, history, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_slo.evaluate.history import History
 
 DAY = 1440
 

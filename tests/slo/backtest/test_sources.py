@@ -1,11 +1,11 @@
 """Histories from files, from Prometheus' API, from Datadog's and from the local backend."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import time
+from collections.abc import Sequence
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -18,21 +18,17 @@ from sightline_datadog.transport import Answer
 from sightline_slo.backtest import sources
 from sightline_slo.backtest.csv_reader import parse_number
 from sightline_slo.backtest.incidents import read as read_incidents
-from sightline_slo.backtest.sources import open_source
+from sightline_slo.backtest.sources import Source, open_source
 from sightline_slo.backtest.sources.datadog import SPAN_S, Datadog
 from sightline_slo.backtest.sources.parquet_file import ParquetFile
 from sightline_slo.backtest.sources.prometheus import Prometheus
+from sightline_slo.evaluate.history import History
 from tests.core.http_server import refusing
 from tests.slo.builders import APART, NOON, slo
 from tests.support.mock_server import MockServer, json_response
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from sightline_slo.backtest.sources import Source
-    from sightline_slo.evaluate.history import History
     from tests.slo.backend import Backend as Local
 
 

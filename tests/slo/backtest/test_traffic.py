@@ -1,12 +1,11 @@
 """Low and uneven traffic: what the workbook warns of does not happen here, and what must be seen is."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import numpy as np
 import pytest
+from numpy.typing import NDArray
 
 from sightline_slo.backtest.replay import replay
 from sightline_slo.evaluate.alert import burn_rate_alerts
@@ -17,11 +16,6 @@ from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import derive_series
 from tests.slo.builders import APART, history, slo
 from tests.slo.status.prometheus import find_promtool
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from numpy.typing import NDArray
 
 HOUR, DAY = 60, 1440
 GUARD = "    guard: {min_failures: 3}\n"

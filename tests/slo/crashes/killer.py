@@ -5,8 +5,6 @@ input is a point. Before each operation on the file system that names the direct
 it sends SIGKILL to its own process: neither `finally` nor `atexit` runs. The answer is `killed` or the exit code.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """A compile that is killed at any point, or that meets one bad spec, leaves the previous outputs whole."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

@@ -1,9 +1,7 @@
 """Explanations: the report's tables, in words, in a chart, as JSON."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -17,9 +15,6 @@ from sightline_slo.explanation.text import render
 from sightline_slo.model import Backend, Severity
 from tests.slo.builders import slo
 from tests.slo.specs import SHOP
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 GOOGLE = "    windows: google\n"
 MINUTE, HOUR = 60, 3600

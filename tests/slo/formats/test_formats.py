@@ -1,7 +1,5 @@
 """What `sightline slo validate` says in each form."""
 
-from __future__ import annotations
-
 import json
 import re
 import xml.etree.ElementTree as ET

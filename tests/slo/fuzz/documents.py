@@ -1,17 +1,11 @@
 """Documents by the grammar of the native form, right and wrong: each choice is a seeded one."""
 
-from __future__ import annotations
-
 import copy
-from typing import TYPE_CHECKING, Any
+from random import Random
+from typing import Any
 
-from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Spelled, Text
+from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Shape, Spelled, Text
 from sightline_core.spec.structures import Either, Fields, Items, Names
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from sightline_core.spec.scalars import Shape
 
 TEXTS = [
     "", "a", "pay", "pay-ments", "-pay", "Pay", "pay_ments", "30d", "7d", "28d", "1h", "5m", "90s", "4w", "0d",

@@ -1,13 +1,12 @@
 """Whatever is read beside the native form: nothing that is wrong with it is a crash, every finding has its place."""
 
-from __future__ import annotations
-
 import random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 import yaml
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec.reader import shape_of
 from sightline_core.yaml_document import load_all
 from sightline_slo.compiler import compile_specs
@@ -17,9 +16,6 @@ from sightline_slo.specs.openslo.spec import KINDS
 from tests.slo.fuzz.documents import document, mutated
 from tests.slo.fuzz.test_schema import SEED, located
 from tests.support.check_pages import EXAMPLES
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
 
 SIZES = [
     150,

@@ -1,15 +1,15 @@
 """The JSON Schema of the native form and the decoder say the same of ten thousand documents, and nothing crashes."""
 
-from __future__ import annotations
-
 import math
 import random
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import jsonschema
 import pytest
 import yaml
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec import json_schema, read_spec
 from sightline_core.spec.reader import shape_of
 from sightline_core.yaml_document import load_all
@@ -17,11 +17,6 @@ from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec
 from tests.slo.fuzz.documents import document, mutated
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Diagnostic
 
 SEED = 20261125
 MANY = 12_000

@@ -1,7 +1,6 @@
 """`sightline slo import datadog`, against the local backend: imported, compiled and planned there is nothing to do."""
 
-from __future__ import annotations
-
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -9,8 +8,6 @@ import pytest
 from sightline_core.cli import run
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.backend import Backend
     from tests.slo.caller import Caller
 

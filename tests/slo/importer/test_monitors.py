@@ -1,7 +1,5 @@
 """What the monitors of somebody's SLO become: no handle is lost, and each ID is remembered."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_datadog.documents import Kind

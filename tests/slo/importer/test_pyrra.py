@@ -1,7 +1,5 @@
 """`sightline slo import pyrra`: the same selectors, windows and factors; what is lost is said."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What somebody's SLO becomes: a spec without errors, and a warning for what a push would change."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_datadog.documents import Kind

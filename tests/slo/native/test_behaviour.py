@@ -1,10 +1,9 @@
 """Evaluates the rules with Prometheus: without traffic, before failures, with groups, slices and maintenance."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from dateutil.rrule import rrulestr
@@ -15,9 +14,6 @@ from sightline_slo.testing import promtool
 from tests.slo.native.texts import compiled, slo
 from tests.slo.status.prometheus import find_promtool
 from tests.support.servers.fixtures import require
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 EVENTS = (
     "events: {prometheus: {error_query: 'sum(rate(bad[{{.window}}]))', total_query: 'sum(rate(all[{{.window}}]))'}}"

@@ -1,24 +1,18 @@
 """Compares the listed occurrences of maintenance rules in a real Prometheus with dateutil."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 from urllib.parse import urlencode
 from urllib.request import urlopen
 
 import pytest
 
 from sightline_slo.backends.prometheus.maintenance import active_expression, explain_listing, explain_unsupported
+from sightline_slo.model import Maintenance
 from tests.slo.builders import slo
 from tests.slo.status.prometheus import serving
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_slo.model import Maintenance
 
 STEP_S, POINTS, MARGIN_S = 600, 3600, 300
 

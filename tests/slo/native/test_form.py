@@ -1,7 +1,5 @@
 """`sightline/v1` is read strictly, as its JSON Schema describes."""
 
-from __future__ import annotations
-
 import json
 import re
 

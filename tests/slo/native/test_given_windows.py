@@ -1,16 +1,11 @@
 """The options `--windows` and `--default-period`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.cli import run
 from tests.slo.native.texts import WEEK, slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SLOTH = """\
 version: prometheus/v1

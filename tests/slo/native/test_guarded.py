@@ -1,11 +1,10 @@
 """An SLO with minimum counts in the local backend: a single failure does not page, an outage does."""
 
-from __future__ import annotations
-
 import importlib.util
 import json
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -13,10 +12,6 @@ from sightline_core.cli import run
 from tests.slo.backend import Backend
 from tests.slo.caller import Caller
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 SPEC = """\
 version: sightline/v1

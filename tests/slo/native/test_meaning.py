@@ -1,10 +1,8 @@
 """How well each backend supports an SLO, and suppressions of findings."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +13,6 @@ from sightline_slo.files.specs import read
 from sightline_slo.model import Backend, Events
 from tests.slo.native.texts import BOTH, codes, compiled, slo
 from tests.slo.specs import SHOP
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PROMETHEUS, DATADOG = Backend.PROMETHEUS, Backend.DATADOG
 

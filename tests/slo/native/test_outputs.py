@@ -1,10 +1,9 @@
 """The output formats: rules that Prometheus loads, and objects that match the vendors' schemas."""
 
-from __future__ import annotations
-
 import json
 import subprocess
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import promql_parser
 import pytest
@@ -18,9 +17,6 @@ from sightline_slo.files.specs import read
 from tests.slo.native.texts import FULL, compiled, slo
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import find_promtool
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PROMETHEUS = FULL.partition("  - name: monitor")[0].replace(
     "\n        timezone: Europe/Rome", "\n        timezone: Asia/Tokyo"

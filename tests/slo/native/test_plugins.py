@@ -1,9 +1,7 @@
 """SLI plugins in specs that are read strictly."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -12,9 +10,6 @@ from sightline_core.errors import SightlineError
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Ratio
 from tests.slo.native.texts import slo
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PLUGIN = """\
 SLI_PLUGIN_VERSION = "prometheus/v1"

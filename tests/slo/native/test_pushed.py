@@ -1,7 +1,6 @@
 """Guards, maintenance and formulas are pushed to a backend, and the next plan is empty."""
 
-from __future__ import annotations
-
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -9,8 +8,6 @@ import pytest
 from tests.slo.native.texts import slo
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.backend import Backend
     from tests.slo.caller import Caller
 

@@ -1,7 +1,5 @@
 """Native specs for tests."""
 
-from __future__ import annotations
-
 from sightline_slo.compiler import Compiled, Options, compile_specs
 from sightline_slo.model import Backend
 from tests.slo.specs import NOTIFY

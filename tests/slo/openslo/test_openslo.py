@@ -1,7 +1,5 @@
 """Reads and exports `apiVersion: openslo/v1`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

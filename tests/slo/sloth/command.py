@@ -1,7 +1,5 @@
 """Runs Sloth's command line in this process."""
 
-from __future__ import annotations
-
 import io
 from contextlib import redirect_stderr
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Random specs for Sloth with unusual names, strings and YAML. They are reproducible by their seed."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

@@ -1,16 +1,11 @@
 """The command line is parsed as in Sloth."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_slo.sloth.command.flags import UsageError, parse
 from tests.slo.sloth.command import SPEC, sloth
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.parametrize(

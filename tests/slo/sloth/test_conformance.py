@@ -1,18 +1,13 @@
 """Compares our rules with the expected files of Sloth in the conformance data, byte for byte."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.yaml_document import load_all
 from tests.slo.sloth.command import sloth
 from tests.support.conformance import conformance
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.fixture(scope="module")

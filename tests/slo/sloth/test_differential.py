@@ -3,19 +3,14 @@
 Runs where `SIGHTLINE_SLOTH` names Sloth's binary; it is a tool of this test and no part of the project.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.slo.sloth.command import sloth
 from tests.slo.sloth.random_specs import RandomSpecs
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 BINARY = os.environ.get("SIGHTLINE_SLOTH", "")
 SEEDS = 200

@@ -1,9 +1,7 @@
 """Sightline's own warnings about Sloth's specs."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import yaml
@@ -12,9 +10,6 @@ from sightline_slo.backends.support import Fidelity, verdict
 from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend, Severity
 from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.fixture

@@ -1,7 +1,5 @@
 """`generate`: the content and the place of rule files, of which all or none are written."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Strings and numbers are formatted as in Go. The expected values are from go-yaml v2 and strconv."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,16 +1,11 @@
 """Built-in plugins, and plugins in Python."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import yaml
 
 from tests.slo.sloth.command import CRD, SPEC, sloth
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SLI = SPEC.replace(
     """      events:

@@ -1,7 +1,5 @@
 """YAML is read as in Go."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_slo.sloth.go.scalars import resolve

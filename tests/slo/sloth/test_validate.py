@@ -1,15 +1,10 @@
 """`validate`: errors of all files, duplicates, and exit codes."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def _written(root: Path, **texts: str) -> str:

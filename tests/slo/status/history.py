@@ -1,16 +1,13 @@
 """A month of counts at the local backend, so that budgets have burned."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from tests.slo.specs import spec
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from tests.slo.backend import Backend
 
 HOUR = 3600

@@ -1,20 +1,15 @@
 """A real Prometheus that scrapes nothing and holds a history that was written by promtool."""
 
-from __future__ import annotations
-
 import shutil
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import find, missing
 from tests.support.servers.prometheus import PROGRAMS, Prometheus
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 def find_promtool() -> str:

@@ -1,11 +1,9 @@
 """`sightline slo comment`: one comment, the riskiest first, of a bounded length, without a key or a network."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 import yaml
@@ -19,9 +17,6 @@ from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.commands._comment import MARK, comment
 from tests.slo.sloth.command import CRD, OPENSLO, SPEC
 from tests.slo.specs import spec
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

@@ -1,10 +1,9 @@
 """`sightline slo gate`: a policy that is read strictly, and what it freezes."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -16,8 +15,6 @@ from sightline_slo.status.model import Alert, SloStatus, State, state_of
 from tests.slo.status.history import named
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.caller import Caller
 
 TODAY = dt.date(2026, 11, 25)

@@ -1,7 +1,5 @@
 """The HTML report, looked at in a real browser: it needs nothing, hides nothing, excludes nobody."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING

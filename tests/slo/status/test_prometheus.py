@@ -1,11 +1,9 @@
 """`sightline slo status --prometheus`, on a server that has only the series for the budget and the burn rate."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from werkzeug import Response
@@ -22,9 +20,6 @@ from sightline_slo.status.prometheus_api import PrometheusApi
 from sightline_slo.status.prometheus_slos import list_recorded
 from tests.slo.status.prometheus import serving
 from tests.support.mock_server import MockServer, json_response
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 NOW = int(time.time()) // 60 * 60
 DAY = 86400

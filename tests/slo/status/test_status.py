@@ -1,10 +1,9 @@
 """`sightline slo status`: what the local backend measured, in bulk, as a table, JSON and a page."""
 
-from __future__ import annotations
-
 import functools
 import json
 import re
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -16,8 +15,6 @@ from tests.slo.backend import Backend, Proxy
 from tests.slo.status.history import month, named
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.caller import Caller
 
 pytestmark = pytest.mark.slow

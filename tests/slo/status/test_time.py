@@ -1,9 +1,8 @@
 """SLOs that count time, as `sightline slo status` has them from a backend."""
 
-from __future__ import annotations
-
 import json
 import time
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -12,8 +11,6 @@ from sightline_core.cli import run
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.slo.backend import Backend
     from tests.slo.caller import Caller
 

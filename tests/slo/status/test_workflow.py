@@ -1,7 +1,5 @@
 """The workflow and the hook: their own lines are run here, with a GitHub on this machine."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -76,7 +76,7 @@ def test_only_served_requests_count(backend, result, service, operation, warning
     (spec,) = (spec for spec in result.specs if spec.service == service)
     assert spec.operation == operation
     assert len(spec.warnings) == len(warnings)
-    assert all(map(str.startswith, spec.warnings, warnings))
+    assert all(map(str.startswith, spec.warnings, warnings, strict=False))
     slos = compile_specs({"spec.yaml": spec.text}, Options(backends=(Backend.DATADOG,))).slos
     assert [total(backend.store, slo.sli[Backend.DATADOG].total.text) for slo in slos] == [20, 20]
 

@@ -1,7 +1,5 @@
 """Boundary tests are made from the windows, and kill what is not as the closed forms have it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

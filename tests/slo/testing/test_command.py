@@ -1,17 +1,12 @@
 """`sightline slo test`: its words, its exit codes, its JSON."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.cli import run
 from tests.slo.specs import SHOP, spec
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SCENARIO = """\
     tests:

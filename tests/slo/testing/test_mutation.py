@@ -1,7 +1,5 @@
 """The mutation score: what it counts, and what the shop's own scenarios reach."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_slo.compiler import compile_specs

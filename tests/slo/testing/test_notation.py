@@ -1,7 +1,5 @@
 """The notation of traffic and errors."""
 
-from __future__ import annotations
-
 import re
 
 import numpy as np

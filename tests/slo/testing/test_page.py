@@ -1,7 +1,5 @@
 """What docs/slo/testing.md says of explain, test and backtest works as it is printed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

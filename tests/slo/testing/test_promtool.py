@@ -1,13 +1,12 @@
 """Exported tests: series that the queries select, and promtool's own verdict."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import numpy as np
 import pytest
 
 from sightline_core.cli import run
+from sightline_core.diagnostics import Span
 from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Events, Query, Ratio
@@ -16,11 +15,6 @@ from sightline_slo.testing.promtool_series import NoSeriesError, derive_series
 from tests.slo.builders import slo
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import find_promtool
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Span
 
 PASSES = '{name: x, traffic: 600/m, errors: 20%x30m 0x1h, expect: {page: "22m..23m, resets 3m..4m"}}'
 FAILS = "{name: x, traffic: 600/m, errors: 20%x30m 0x1h, expect: {page: 5m..21m}}"

@@ -1,7 +1,5 @@
 """Scenarios are run by the evaluator, and say what was not as expected."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_slo.compiler import compile_specs

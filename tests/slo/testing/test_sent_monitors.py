@@ -57,7 +57,7 @@ def specs(draw):
 def fire_monitors(slo, prefix):
     """Return the seconds from the start of the errors to the first notifying alert of each severity."""
     scenario = build_scenario(slo, slo.tests[0], Backend.DATADOG)
-    minutes = list(map(split_events, scenario.history.bad.tolist(), scenario.history.total.tolist()))
+    minutes = list(map(split_events, scenario.history.bad.tolist(), scenario.history.total.tolist(), strict=False))
     series = [
         # A count of zero sends no point.
         MetricSeries(prefix + name, (), "count", 60, tuple(counts[name] or None for counts in minutes), None)

@@ -7,8 +7,6 @@
 - The ID of a hosted zone begins with Z.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from functools import cache

@@ -1,10 +1,10 @@
 """An Alertmanager, and a webhook that records its notifications."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any, Self
+from pathlib import Path
+from typing import Any, Self
 
 import yaml
 from werkzeug import Request, Response
@@ -14,10 +14,6 @@ from tests.support.servers import ports
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 
 class Alertmanager(Server):

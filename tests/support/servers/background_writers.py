@@ -1,16 +1,13 @@
 """Writers that go on while a test breaks a cluster: what was acknowledged, when, and for how long nothing was."""
 
-from __future__ import annotations
-
 import threading
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.support.servers.vault_cluster import VaultCluster
 
 PAUSE_S = 0.02

@@ -18,19 +18,18 @@ moto still has the API, the parameters, conditions, functions and outputs. Added
 a key, any secret, and `endpoint_url = http://127.0.0.1:PORT`.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import re
 import sys
 import uuid
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import cache, partial
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from unittest.mock import patch
 
 import yaml
@@ -43,9 +42,6 @@ from tests.support.servers.json_requests import ask
 from tests.support.servers.moto import CREDENTIALS, Moto
 from tests.support.servers.process import Server
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 ACCOUNT = "123456789012"
 KEY_PREFIX = "ACCOUNT0"

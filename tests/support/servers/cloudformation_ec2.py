@@ -1,13 +1,9 @@
 """The handlers of EC2's resource types; see `cloudformation_types`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from tests.support.servers.cloudformation_calls import Call, Json, Made, recreating
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def _tag(call: Call, name: str) -> str:

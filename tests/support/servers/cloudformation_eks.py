@@ -4,23 +4,19 @@ moto has clusters and node groups, but drops their newer fields. Add-ons, access
 are stored here as they are asked for, with their cluster. Nothing runs.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import tempfile
 import uuid
+from collections.abc import Callable
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
 from tests.support.servers.cloudformation_calls import Call, Json, Made, recreating
 from tests.support.servers.tls import Authority
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _COLLECTIONS = {
     # path: the operations' noun, the fields of one and of all in answers, and the field that identifies one

@@ -1,14 +1,9 @@
 """The handlers of logs, trails, queues, events, DNS, certificates and budgets; see `cloudformation_types`."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from tests.support.servers.cloudformation_calls import Call, Made, recreating
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def _instance_profile(call: Call) -> Made:

@@ -4,17 +4,13 @@ A handler takes each property that it passes on out of `given`; `cloudformation`
 resource of an earlier deployment. boto3 checks the parameters, and moto what they name.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.support.servers import cloudformation_ec2, cloudformation_eks, cloudformation_services
 from tests.support.servers.cloudformation_calls import Call, Json, Made
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def _key(call: Call) -> Made:

@@ -1,16 +1,11 @@
 """helm and kubectl as real commands, with a home of their own, so that no setting of the machine changes an answer."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from tests.support.servers.program import need
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @dataclass(frozen=True)

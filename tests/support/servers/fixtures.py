@@ -5,9 +5,8 @@ lives for the session; a test that breaks one starts its own by `tests.support.s
 temporary folder (the last three runs are kept), and a failure shows the end of each.
 """
 
-from __future__ import annotations
-
 import sys
+from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING
 
 import pytest
@@ -15,8 +14,6 @@ import pytest
 from tests.support.servers.program import missing
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
-
     from tests.support.servers.commands import Command
     from tests.support.servers.kms_faults import FaultyKms
     from tests.support.servers.kube_apiserver import KubeApiServer

@@ -3,24 +3,20 @@
 Fulcio asks GitHub's issuer through its proxy, and this server is that proxy: it answers itself, and forwards nothing.
 """
 
-from __future__ import annotations
-
 import json
 import ssl
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import RawHandler, create_tls, serve_handler
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 GITHUB_HOST = "token.actions.githubusercontent.com"
 GITHUB = f"https://{GITHUB_HOST}"

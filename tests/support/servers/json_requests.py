@@ -1,18 +1,14 @@
 """One request over HTTP or TLS to a server on loopback, and its answer as JSON; no proxy of the machine is asked."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import ssl
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 
 @dataclass(frozen=True)

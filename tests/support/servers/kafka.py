@@ -1,20 +1,15 @@
 """Apache Kafka as one KRaft node."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from tests.support.servers import ports, program
 from tests.support.servers.process import Server
 from tests.support.servers.tls import Authority
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 USER, PASSWORD = "detector", "not-a-real-password"
 

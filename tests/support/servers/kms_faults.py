@@ -5,19 +5,14 @@ A key that is disabled or pending deletion can still be described, and says so; 
 every call. `calls` keeps what was asked and how it was answered.
 """
 
-from __future__ import annotations
-
 import enum
 import json
 import socket
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from tests.support.servers.json_requests import Answer, ask
 from tests.support.socket_server import RawHandler, serve_handler
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class Fault(enum.Enum):

@@ -4,13 +4,13 @@ Without the controller manager a namespace has no `default` service account, `vi
 and nothing becomes a Pod by itself; `controller_manager` brings these.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from tests.support.servers import ports
 from tests.support.servers.etcd import etcd
@@ -19,10 +19,6 @@ from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.servers.tls import Authority, service_account_keys
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
 
 ISSUER = "https://kubernetes.default.svc.cluster.local"
 

@@ -1,9 +1,8 @@
 """Kyverno's admission controller as a process beside an API server, which calls its webhooks over loopback."""
 
-from __future__ import annotations
-
 import re
 import subprocess
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -16,8 +15,6 @@ from tests.support.servers.process import Server
 from tests.support.servers.program import CHECKOUT, need
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.support.servers.tuf_mirror import TufMirror
 

@@ -8,8 +8,6 @@ Not PR_SET_PDEATHSIG: that signal comes when the *thread* that started the serve
 restarts from a thread would die with it, and it reaches no grandchild.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

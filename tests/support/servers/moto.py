@@ -4,22 +4,18 @@ It is not strict: it decrypts with a disabled key (`kms_faults` does not), and t
 Its KMS also signs digests (`moto_digests`).
 """
 
-from __future__ import annotations
-
 import importlib.util
 import sys
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.support.servers import ports
 from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 REGION = "eu-west-1"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing", "AWS_REGION": REGION}

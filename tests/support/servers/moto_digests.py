@@ -3,8 +3,6 @@
 https://docs.aws.amazon.com/kms/latest/APIReference/API_Sign.html. Run it with `python -P`: its folder has a `moto.py`.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from typing import Any

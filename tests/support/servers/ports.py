@@ -1,7 +1,5 @@
 """Ports of loopback that nobody listens on."""
 
-from __future__ import annotations
-
 import secrets
 import socket
 

@@ -1,21 +1,16 @@
 """One server as a process: started into a log, awaited until it is ready, stopped for certain."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
 import sys
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from time import sleep
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
 
 LAUNCH = Path(__file__).with_name("launch.py")
 _open: list[Server] = []

@@ -1,7 +1,5 @@
 """Where the program of a server is: SIGHTLINE_<NAME>, or what `make tools` put into .tools/bin of the checkout."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,10 +1,10 @@
 """A Prometheus of either major version, which scrapes and evaluates every second."""
 
-from __future__ import annotations
-
 import json
 import subprocess
-from typing import TYPE_CHECKING, Any, Self
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, Self
 from urllib.parse import urlencode, urlsplit
 
 from tests.support.servers import ports
@@ -12,10 +12,6 @@ from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
 PROGRAMS = {2: ("prometheus-2", "promtool-2"), 3: ("prometheus", "promtool")}
 """The server and the promtool of each major version."""

@@ -1,7 +1,5 @@
 """An OCI registry in memory (crane). It has no referrers API, so clients use the fallback tag."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io
@@ -9,18 +7,16 @@ import json
 import secrets
 import tarfile
 import urllib.request
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from tests.support.servers import ports
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from pathlib import Path
 
 _OCI = "application/vnd.oci.image"
 

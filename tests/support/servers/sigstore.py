@@ -3,29 +3,23 @@
 Fulcio and the timestamp authority serve their metrics on all interfaces: `.make/offline` keeps those to itself.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 import subprocess
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import yaml
 
 from tests.support.servers import ports
 from tests.support.servers.issuer import GITHUB, Issuer, issuer
-from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.servers.kube_apiserver import KubeApiServer, kube_apiserver
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.servers.sigstore_keys import PASSWORD, write_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from tests.support.servers.kube_apiserver import KubeApiServer
 
 PROGRAMS = ("cosign", "fulcio", "rekor", "tesseract", "timestamp-server")
 _HOST = "127.0.0.1"

@@ -1,17 +1,9 @@
 """KMS breaks as AWS does: what each fault does to a call, and that it is over when it is taken away."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import pytest
 
-from tests.support.servers.kms_faults import Fault
-from tests.support.servers.moto import call_kms
-
-if TYPE_CHECKING:
-    from tests.support.servers.kms_faults import FaultyKms
-    from tests.support.servers.moto import Moto
+from tests.support.servers.kms_faults import Fault, FaultyKms
+from tests.support.servers.moto import Moto, call_kms
 
 pytestmark = pytest.mark.real_servers
 CODES = {

@@ -1,21 +1,16 @@
 """The real API server, its controllers, and the commands that speak to it."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from tests.support.servers import commands
 from tests.support.servers import kube_apiserver as servers
+from tests.support.servers.commands import Command
 from tests.support.servers.fixtures import require
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.support.servers.commands import Command
-    from tests.support.servers.kube_apiserver import KubeApiServer
+from tests.support.servers.kube_apiserver import KubeApiServer
 
 pytestmark = pytest.mark.real_servers
 

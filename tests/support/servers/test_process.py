@@ -1,7 +1,5 @@
 """A server process comes up, says what went wrong, and never outlives whoever started it. No real server is needed."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
@@ -9,7 +7,8 @@ import sys
 import textwrap
 import threading
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import psutil
 import pytest
@@ -19,10 +18,6 @@ from tests.support.servers import ports, program
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server, open_servers
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 def alive(pid: int) -> bool:

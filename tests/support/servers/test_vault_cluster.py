@@ -1,13 +1,13 @@
 """Three real Vault servers: up over TLS and sealed by KMS, saved, bereft of their leader, asked by service accounts."""
 
-from __future__ import annotations
-
 import io
 import ssl
 import tarfile
 import threading
 import time
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -16,15 +16,12 @@ from sightline_core.errors import SightlineError
 from sightline_vault.testing import KmsSeal, Site
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
+from tests.support.servers.moto import Moto
+from tests.support.servers.vault_cluster import VaultCluster
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from pathlib import Path
-
     from tests.support.servers.kube_apiserver import KubeApiServer
-    from tests.support.servers.moto import Moto
-    from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 

@@ -1,8 +1,6 @@
 """The seal on a real Vault while KMS is broken: what runs goes on, what restarts waits or ends."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
 
@@ -10,14 +8,9 @@ from sightline_vault.testing import KmsSeal
 from tests.support.servers import kms_faults
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
-from tests.support.servers.kms_faults import Fault
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.support.servers.kms_faults import FaultyKms
-    from tests.support.servers.moto import Moto
-    from tests.support.servers.vault_cluster import VaultCluster
+from tests.support.servers.kms_faults import Fault, FaultyKms
+from tests.support.servers.moto import Moto
+from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 OUT_OF_USE = (Fault.DISABLED, Fault.PENDING_DELETION)

@@ -1,8 +1,7 @@
 """One real Vault server, by whatever configuration it is given."""
 
-from __future__ import annotations
-
 import signal
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers.json_requests import Answer, ask
@@ -10,8 +9,6 @@ from tests.support.servers.process import Server
 from tests.support.servers.program import need
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_vault.testing import Site
 
 

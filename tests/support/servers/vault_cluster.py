@@ -4,27 +4,20 @@ The configuration of each node comes from a function of its site, its peers' and
 with the least that a cluster needs; what a model renders is given in its place.
 """
 
-from __future__ import annotations
-
 import base64
 import json
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from sightline_vault.testing import Site
+from sightline_vault.testing import KmsSeal, Render, Site
 from tests.support.servers import ports
+from tests.support.servers.json_requests import Answer
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.tls import Authority
 from tests.support.servers.vault import VaultNode
 from tests.support.waiting import DEADLINE_S, wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_vault.testing import KmsSeal, Render
-    from tests.support.servers.json_requests import Answer
 
 
 def plain(site: Site, peers: Sequence[Site], seal: KmsSeal) -> str:

@@ -1,10 +1,9 @@
 """`sightline journeys monitors`, and its monitors on the real local backend."""
 
-from __future__ import annotations
-
 import json
 import re
 import time
+from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
@@ -20,8 +19,6 @@ from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, Clock, make_result
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_local.evaluator.webhook_payload import Notification
 
 JOURNEY = """\

@@ -1,39 +1,31 @@
 """From the scheduler through the spool to pages, on a simulated clock with the project's evaluator."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from itertools import cycle
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.testing.model import Case
-from sightline_datadog.testing.simulation import run_cases
+from sightline_datadog.testing.simulation import SentNotification, run_cases
 from sightline_synthetics.alerting.compiler import compile_alerts
 from sightline_synthetics.alerting.policy import Policy
 from sightline_synthetics.check_model import Catalog, Check
+from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.results import Cause
 from sightline_synthetics.schedule.database import Storage, parse_url
-from sightline_synthetics.schedule.scheduler import Lane, Scheduler
+from sightline_synthetics.schedule.scheduler import Job, Lane, Scheduler
 from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.slots import Slot
 from tests.synthetics.alerting.test_timelines import SPAN, read_series
 from tests.synthetics.delivery.kit import START, Clock, make_result, serve_intake
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sightline_datadog.testing.simulation import SentNotification
-    from sightline_synthetics.delivery import Outbox
-    from sightline_synthetics.schedule.scheduler import Job
-    from sightline_synthetics.schedule.slots import Slot
-
-    Site = Callable[[str, float], tuple[Cause, float]]
-    """Takes a check's name and the minute at which its run starts; returns the cause and the seconds of the run."""
+type Site = Callable[[str, float], tuple[Cause, float]]
+"""Takes a check's name and the minute at which its run starts; returns the cause and the seconds of the run."""
 
 pytestmark = pytest.mark.slow
 PAGER = "@pagerduty-web"

@@ -1,7 +1,5 @@
 """Downtimes and notification rules that were made for checks, when these begin to page as one site."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

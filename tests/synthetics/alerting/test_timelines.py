@@ -1,11 +1,10 @@
 """From runs through the spool and the intake to pages, by the project's evaluator at Datadog's cadence."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -14,16 +13,11 @@ from sightline_datadog.testing.model import Case, MetricSeries
 from sightline_datadog.testing.simulation import run_cases
 from sightline_synthetics.alerting.monitors import build_monitors
 from sightline_synthetics.alerting.policy import Policy
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, START, Clock, Intake, make_result, serve_intake
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from sightline_synthetics.check_model import Check
-
-    Pages = list[tuple[float, str, str]]
+type Pages = list[tuple[float, str, str]]
 
 pytestmark = pytest.mark.slow
 CAUSES = {"P": Cause.PASSED, "F": Cause.FAILED, "K": Cause.FLAKY, "R": Cause.RUNNER_FAULT, "S": Cause.SCRIPT_ERROR}

@@ -4,8 +4,6 @@ It knows nothing of the compiler or of probes. Where the sources are silent, it 
 escapes no variable, reads bodies as UTF-8, compares values as text, and fills in only declared variables.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import socket
@@ -49,7 +47,7 @@ def passes(test: Any, **secrets: str) -> bool:
     for _ in range(1 + test["options"]["retry"]["count"]):
         try:
             run_test(test, read_variables(test["config"].get("configVariables"), secrets))
-        except (AssertionError, LookupError, ValueError, OSError, urllib3.exceptions.HTTPError):
+        except AssertionError, LookupError, ValueError, OSError, urllib3.exceptions.HTTPError:
             continue
         return True
     return False

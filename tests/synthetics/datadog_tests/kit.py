@@ -1,16 +1,12 @@
 """Runs `sightline` as a user does, with addresses that lead only to servers of the test."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from tests.support.paths import SIGHTLINE
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def make_environ(folder: Path, **more: str) -> dict[str, str]:

@@ -3,21 +3,15 @@
 It knows nothing of the compiler: it gets the document, and finds each element by its CSS selector or XPath in the DOM.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from playwright.sync_api import Error
+from playwright.sync_api import Browser, ElementHandle, Error, Page
 
 from tests.support.waiting import wait_until
 from tests.synthetics.datadog_tests.api_runner import fill, read_variables, run_test
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from playwright.sync_api import Browser, ElementHandle, Page
 
 VIEWPORTS = {"laptop_large": (1440, 1100), "tablet": (768, 1020), "mobile_small": (320, 550)}
 FIND = """({type, value}) => {

@@ -1,13 +1,12 @@
 """`exact` means the same requests and the same verdict: a probe and its compiled test ask the same server."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import random
 from collections import Counter
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -20,9 +19,6 @@ from sightline_synthetics.telemetry import recording
 from tests.synthetics.datadog_tests.api_runner import make_id, passes
 from tests.synthetics.probes.conftest import read_probe
 from tests.synthetics.probes.servers import closed_port, serve_dns, serve_http
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 SECRETS = {"TOKEN": 'a"b&c d'}
 DESTINATION = Destination(locations=("pl:here",), variable_ids={"TOKEN": make_id("TOKEN")})

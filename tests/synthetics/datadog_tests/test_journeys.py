@@ -1,11 +1,11 @@
 """Journeys that are hard to compile, run in a real browser; their tests are played back against the same site."""
 
-from __future__ import annotations
-
 import base64
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -13,10 +13,6 @@ from tests.synthetics.datadog_tests.api_runner import make_id
 from tests.synthetics.datadog_tests.kit import read_tests, sightline
 from tests.synthetics.datadog_tests.replay import replay
 from tests.synthetics.datadog_tests.tricky_site import PASSWORD, Site, serve_site
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser, pytest.mark.timeout(600)]
 

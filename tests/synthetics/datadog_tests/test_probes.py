@@ -1,9 +1,9 @@
 """Probes become API tests without being run; and what the command does with wrong input."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -14,10 +14,6 @@ from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.commands.compile import compile_tests
 from tests.synthetics.datadog_tests.kit import read_tests
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 PROBES = """\
 version: sightline/v1

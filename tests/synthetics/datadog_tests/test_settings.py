@@ -1,11 +1,10 @@
 """What surrounds a journey's steps: the options of its browser, downloads, and the fixtures of pytest."""
 
-from __future__ import annotations
-
 import base64
 import json
+from collections.abc import Iterator
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -13,9 +12,6 @@ from tests.synthetics.datadog_tests.api_runner import make_id, passes
 from tests.synthetics.datadog_tests.kit import read_tests, sightline
 from tests.synthetics.datadog_tests.replay import replay
 from tests.synthetics.probes.servers import serve_http
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser, pytest.mark.timeout(600)]
 

@@ -1,10 +1,9 @@
 """The shop's journeys against the real shop: their verdicts under faults, and their compiled tests."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections import Counter
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -21,8 +20,6 @@ from tests.synthetics.datadog_tests.kit import make_environ, read_tests, sightli
 from tests.synthetics.datadog_tests.replay import replay
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
     from tests.support.intakes import LocalBackend
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser, pytest.mark.timeout(600)]

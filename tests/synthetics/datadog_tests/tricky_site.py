@@ -1,19 +1,14 @@
 """A site with the things that make locators hard, and a small API. `changes` replaces text in its pages."""
 
-from __future__ import annotations
-
 import json
 import secrets
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from werkzeug import Response
 
 from tests.support.mock_server import MockServer, json_response, raw_path
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PASSWORD = "k9-Zebra-hush"
 PAGE = """<!doctype html><meta charset="utf-8"><title>Form's "title"</title>

@@ -1,23 +1,18 @@
 """A stand-in for Datadog's intake, with its limits of age, and results to send to it."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from collections import Counter
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_synthetics.check_model import Check
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.results import Cause, RunResult
 from tests.support.socket_server import RawHandler, serve_handler
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from contextlib import AbstractContextManager
-    from pathlib import Path
 
 START = 1_800_000_000
 HOUR = 3600

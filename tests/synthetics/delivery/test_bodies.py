@@ -1,10 +1,8 @@
 """What a run becomes at the intake."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +13,6 @@ from sightline_synthetics.delivery.items import Kind
 from sightline_synthetics.results import Cause, RunResult
 from sightline_telemetry.signals import INSTRUMENTS, PROCESS_TAGS
 from tests.synthetics.delivery.kit import BUY, DURATIONS, EVENTS, LOGS, SERIES, START, Clock, Intake, make_result
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_only_runs_with_an_answer_are_in_the_total_of_slos(intake: Intake, path: Path) -> None:

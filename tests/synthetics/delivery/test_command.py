@@ -1,9 +1,8 @@
 """`sightline journeys spool`."""
 
-from __future__ import annotations
-
 import json
 import time
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
@@ -11,8 +10,6 @@ from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, HOUR, Clock, Intake, make_result
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     import pytest
 
 

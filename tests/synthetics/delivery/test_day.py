@@ -1,12 +1,10 @@
 """A simulated day and more, with an intake that is away for hours, lost responses and killed runners."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from contextlib import ExitStack, closing
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +13,6 @@ from sightline_synthetics.delivery.spool import Spool
 from sightline_synthetics.results import Cause, RunResult, Verdict
 from sightline_synthetics.run_metrics import Health
 from tests.synthetics.delivery.kit import BUY, HOUR, LOGS, LOSE, START, Clock, Intake, make_result
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 STEP_S = 120
 CHECK = replace(BUY, every_s=STEP_S)

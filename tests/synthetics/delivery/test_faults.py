@@ -1,7 +1,5 @@
 """The intake and the disk fail, one way at a time."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import subprocess
@@ -9,20 +7,16 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.delivery.items import KEPT, Kind, State
 from sightline_synthetics.delivery.spool import KEEP_S, Spool
 from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, DURATIONS, HOUR, LOGS, LOSE, SERIES, START, Clock, Intake, make_result
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_synthetics.delivery import Outbox
 
 pytestmark = pytest.mark.slow
 

@@ -1,24 +1,16 @@
-from __future__ import annotations
-
 import os
 import textwrap
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator
+from pathlib import Path
 
 import pytest
 
 from sightline_synthetics.catalog import load_catalog
+from sightline_synthetics.results import RunResult
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
-from sightline_synthetics.telemetry import recording
-from tests.synthetics.journeys.faulty_site import faulty_site
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from sightline_synthetics.results import RunResult
-    from sightline_synthetics.telemetry import Recorder
-    from tests.synthetics.journeys.faulty_site import Site
+from sightline_synthetics.telemetry import Recorder, recording
+from tests.synthetics.journeys.faulty_site import Site, faulty_site
 
 TRAFFIC_KEY = "the key"
 PASSWORD = 'c0rrect "horse" & <b>ättery/+'

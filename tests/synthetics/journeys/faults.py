@@ -1,28 +1,25 @@
 """A hundred faults of a site, its network, the runner and the journey, and how each is injected."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys
 import threading
+from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import psutil
 
 from sightline_synthetics.catalog import load_catalog
+from sightline_synthetics.results import RunResult, StepResult
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.synthetics.journeys import faulty_site as sites
 from tests.synthetics.journeys.faulty_site import CORS, PAGES, RESULTS, answering, delayed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from sightline_synthetics.results import RunResult, StepResult
     from sightline_synthetics.telemetry import Recorder
 
 JOURNEY = """

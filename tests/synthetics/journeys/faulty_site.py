@@ -1,22 +1,16 @@
 """A site with a login, a search, a script and two APIs, each of which can be broken."""
 
-from __future__ import annotations
-
 import socket
+import ssl
 import struct
 import threading
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from tests.support.servers import ports
 from tests.support.socket_server import RawHandler, serve_handler
-
-if TYPE_CHECKING:
-    import ssl
-    from collections.abc import Callable, Iterator
-
 
 SESSION = "s3ssion-0f-the-user"
 SEARCH_FORM = "<form action=/search><input type=search name=q aria-label=Words><button>Search</button></form>"

@@ -1,7 +1,5 @@
 """The examples on the pages of the codes of journeys are right."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Which tests of a pytest suite are journeys, under which names, and what is said about the others."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

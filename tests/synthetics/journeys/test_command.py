@@ -1,7 +1,5 @@
 """`sightline journeys run` as CI uses it."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Which journeys a directory has, and what is said about its mistakes."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_core import cli

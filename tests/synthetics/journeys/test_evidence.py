@@ -1,7 +1,5 @@
 """The evidence of failures: complete, without secrets, never overwritten, and deleted in time."""
 
-from __future__ import annotations
-
 import base64
 import html
 import json

@@ -1,7 +1,5 @@
 """Injected faults get the right cause. `make test-long ARGS="-s -n0 tests/synthetics/journeys"` prints the matrix."""
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """An outage hides neither as flaky, nor as the runner's fault, nor as an error of the script."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_synthetics.results import Cause

@@ -1,7 +1,5 @@
 """Journeys in a real browser: verdicts, time limits, logins, devices and certificates."""
 
-from __future__ import annotations
-
 import re
 import stat
 

@@ -1,7 +1,5 @@
 """pytest runs a suite's tests in a worker: their outcomes, their fixtures, and the life of the session."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

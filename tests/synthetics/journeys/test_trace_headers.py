@@ -1,7 +1,5 @@
 """Each request to the target has the trace context of its step, and no other request has any."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """The rules that decide who is at fault, on observations alone."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,26 +1,22 @@
 """Real servers and real processes for the tests of load tests."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import os
 import subprocess
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from textwrap import dedent
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import psutil
 from werkzeug import Response
 
 from tests.support.mock_server import MockServer, raw_path
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SHOP_FILE = str(Path(__file__).parents[3] / "synthetics/load/locustfile.py")
 SIGHTLINE = (sys.executable, "-P", "-c", "from sightline_core.cli import main; main()", "load")

@@ -1,11 +1,10 @@
 """A baseline fails regressions and not noise, and says what it did not compare."""
 
-from __future__ import annotations
-
 import json
 import random
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -15,9 +14,6 @@ from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.verdict import Run, Verdict, evaluate
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

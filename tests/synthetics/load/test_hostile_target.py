@@ -1,11 +1,9 @@
 """Load tests with broken targets and invalid options."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +13,6 @@ from sightline_synthetics.load.shopper import CheckoutStatus
 from sightline_synthetics.load.visit_ledger import read_totals
 from sightline_synthetics.load.visits import Card
 from tests.synthetics.load.kit import Target
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.parametrize("body", ["", "[]", "<html>", '{"id":5}', '{"products":5}', '{"products":[1,{}]}', "[" * 99999])

@@ -1,16 +1,10 @@
 """Real runs count the wait of late and missed visits, and end early. A slow machine only lengthens the waits."""
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.synthetics.load.kit import LENIENT, LOCUST, Target
-
-if TYPE_CHECKING:
-    from tests.synthetics.load.kit import Answer, Asked, Desk
+from tests.synthetics.load.kit import LENIENT, LOCUST, Answer, Asked, Desk, Target
 
 pytestmark = pytest.mark.slow
 

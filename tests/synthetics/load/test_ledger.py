@@ -1,20 +1,15 @@
 """The ledger of a load test, also after a kill."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys
 import time
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_synthetics.load.visit_ledger import Fact, Ledger, Totals, add_up, read_totals
 from tests.support.systems import needs_dev_full
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 WRITER = """
 import sys, time

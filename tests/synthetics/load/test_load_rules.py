@@ -1,9 +1,7 @@
 """The settings of a load test, and what the command refuses."""
 
-from __future__ import annotations
-
 import socket
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -11,9 +9,6 @@ from sightline_core import cli
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.launcher import build_environment
 from sightline_synthetics.load.settings import LoadSettings
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_settings_are_passed_by_the_environment() -> None:

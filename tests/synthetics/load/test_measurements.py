@@ -1,7 +1,5 @@
 """Measurements are exact, add up across workers, and do not grow with the length of a run."""
 
-from __future__ import annotations
-
 import math
 import random
 

@@ -1,19 +1,13 @@
 """A team's own locustfile, run by the command and by plain locust against a real server."""
 
-from __future__ import annotations
-
 import json
 import time
-from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_synthetics.load.report_files import FILES
 from sightline_telemetry import load_runs, traffic_tokens
-from tests.synthetics.load.kit import LENIENT, LOCUST, Target
-
-if TYPE_CHECKING:
-    from tests.synthetics.load.kit import Answer, Asked, Desk
+from tests.synthetics.load.kit import LENIENT, LOCUST, Answer, Asked, Desk, Target
 
 pytestmark = pytest.mark.slow
 

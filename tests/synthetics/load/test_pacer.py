@@ -1,7 +1,5 @@
 """Shapes say when visits are due, and pacers start them or count them as missed."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

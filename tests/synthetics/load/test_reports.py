@@ -1,11 +1,9 @@
 """The reports agree with each other, and users' text stays text in them and in headers."""
 
-from __future__ import annotations
-
 import csv
 import json
 from html.parser import HTMLParser
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -19,9 +17,6 @@ from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.verdict import Run, Worker, evaluate
 from sightline_synthetics.load.visit_ledger import Totals
 from sightline_telemetry.load_runs import read_run_id
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 ODD = '=1+1,"</td><script>x</script>\n::error::\x1b[2J##[error]'
 

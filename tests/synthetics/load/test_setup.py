@@ -1,10 +1,8 @@
 """Set-up, tear-down and warm-up count in no threshold or baseline, and hide no fault of the tasks."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,13 +11,8 @@ from sightline_synthetics.load.pacer import Pacer
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.shapes import Shape
 from sightline_synthetics.load.verdict import Run, evaluate
-from tests.synthetics.load.kit import Target
+from tests.synthetics.load.kit import Answer, Asked, Desk, Target
 from tests.synthetics.load.test_baseline import compare, measure, report
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.synthetics.load.kit import Answer, Asked, Desk
 
 GUEST = """
     import gevent

@@ -1,18 +1,12 @@
 """The shop's load test: its end, its rate, its keys and its ledger, in one process and on workers."""
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_synthetics.load.visit_ledger import read_totals
 from tests.support.servers import ports
-from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, SmallShop, Target
-
-if TYPE_CHECKING:
-    from tests.synthetics.load.kit import Answer, Asked, Desk
+from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, Answer, Asked, Desk, SmallShop, Target
 
 pytestmark = pytest.mark.slow
 AS_JSON = {**LENIENT, "SIGHTLINE_LOAD_REPORT_JSON": "true"}

@@ -1,10 +1,9 @@
 """Simulated customers carry out their plan, and the ledger records the result."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -12,10 +11,6 @@ from sightline_synthetics.load.shop_client import Checkout, CheckoutStatus
 from sightline_synthetics.load.shopper import Shopper
 from sightline_synthetics.load.visit_ledger import Ledger, Totals, read_totals
 from sightline_synthetics.load.visits import Card, Intent, Line, Mix, Visit, visit
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
 
 
 @dataclass

@@ -1,17 +1,11 @@
 """A run ends when it is told to, whatever the target and the locustfile do, and leaves no process behind."""
 
-from __future__ import annotations
-
 import signal
 import threading
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.synthetics.load.kit import LENIENT, LOCUST, SmallShop, Target
-
-if TYPE_CHECKING:
-    from tests.synthetics.load.kit import Answer, Asked, Desk
+from tests.synthetics.load.kit import LENIENT, LOCUST, Answer, Asked, Desk, SmallShop, Target
 
 pytestmark = pytest.mark.slow
 

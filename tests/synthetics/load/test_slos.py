@@ -1,8 +1,6 @@
 """SLOs become thresholds of the endpoints that they cover."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -11,9 +9,6 @@ from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import read_objectives
 from sightline_synthetics.load.verdict import Run, Verdict, evaluate
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TIMES = {"GET /items/[id]": 100, "GET /items/search?q=a": 200, "POST /items": 400, "GET /health": 800}
 FAST = "measure: latency, within: 300ms"

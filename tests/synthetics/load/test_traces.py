@@ -1,17 +1,15 @@
 """The traces of a run are found by its ID, in the real local backend, from a real service."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_demo import stack
+from sightline_demo.options import Mode
 from tests.e2e.shop import shop
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from sightline_demo.options import Mode
     from tests.synthetics.load.kit import Desk
 
 READER = """

@@ -1,7 +1,5 @@
 """Thresholds, and the reasons that a verdict gives."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

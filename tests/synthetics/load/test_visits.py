@@ -1,7 +1,5 @@
 """Plans of visits depend only on the seed."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,26 +1,20 @@
 """Runs a probe from its YAML."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_synthetics.probes.loader import read_probes
+from sightline_synthetics.probes.model import Probe
+from sightline_synthetics.results import RunResult
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
-from sightline_synthetics.telemetry import recording
+from sightline_synthetics.telemetry import Recorder, recording
 from tests.support.servers.tls import Authority
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from sightline_synthetics.probes.model import Probe
-    from sightline_synthetics.results import RunResult
-    from sightline_synthetics.telemetry import Recorder
-
-    Run = Callable[..., RunResult]
+type Run = Callable[..., RunResult]
 
 
 def read_probe(fields: str, directory: Path) -> Probe:

@@ -1,12 +1,12 @@
 """Real servers on free ports of this machine."""
 
-from __future__ import annotations
-
 import socket
 import socketserver
+import ssl
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import dns.flags
 import dns.message
@@ -15,10 +15,6 @@ import dns.rdatatype
 import dns.rrset
 
 from tests.support.socket_server import RawHandler, run_server, serve_handler
-
-if TYPE_CHECKING:
-    import ssl
-    from collections.abc import Callable, Iterator, Mapping
 
 Answer = tuple[int, dict[str, str], bytes] | bytes
 """The status, the headers and the body; or all that is sent."""

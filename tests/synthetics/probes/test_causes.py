@@ -1,7 +1,5 @@
 """Slow targets and faults of the runner."""
 
-from __future__ import annotations
-
 import json
 import os
 import resource
@@ -12,7 +10,8 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from itertools import count
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import dns.rcode
 import pytest
@@ -21,16 +20,11 @@ from sightline_synthetics.probes import resolvers
 from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
+from sightline_synthetics.telemetry import Recorder
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S
-from tests.synthetics.probes.conftest import read_probe
+from tests.synthetics.probes.conftest import Run, read_probe
 from tests.synthetics.probes.servers import Answer, closed_port, serve_dns, serve_http, serve_tcp
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_synthetics.telemetry import Recorder
-    from tests.synthetics.probes.conftest import Run
 
 
 def start_run(directory: Path, fields: str, target: str, **environ: str) -> subprocess.Popen[str]:

@@ -1,7 +1,5 @@
 """curl leaves a body as bytes, so the reference for its charset is Chromium."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A probe and the real curl ask the same server: it must get the same requests, and they the same verdict."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import random
@@ -10,7 +8,9 @@ import shutil
 import socket
 import subprocess
 import zlib
+from collections.abc import Iterator
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import brotli
@@ -20,9 +20,6 @@ from sightline_synthetics.results import Cause
 from tests.synthetics.probes.servers import serve_http
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
     from tests.synthetics.probes.conftest import Run
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(not shutil.which("curl"), reason="needs curl")]

@@ -1,7 +1,5 @@
 """HTTP probes against real servers."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Files of probes."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

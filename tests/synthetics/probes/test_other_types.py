@@ -1,12 +1,10 @@
 """TLS, DNS, TCP and heartbeat probes."""
 
-from __future__ import annotations
-
+import socket
 import ssl
 import time
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import dns.rcode
 import pytest
@@ -21,16 +19,11 @@ from sightline_synthetics.probes.runner import ProbeRunner
 from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
+from sightline_synthetics.telemetry import Recorder
+from tests.support.servers.tls import Authority
 from tests.support.socket_server import create_tls
-from tests.synthetics.probes.conftest import read_probe
+from tests.synthetics.probes.conftest import Run, read_probe
 from tests.synthetics.probes.servers import serve_dns, serve_tcp
-
-if TYPE_CHECKING:
-    import socket
-
-    from sightline_synthetics.telemetry import Recorder
-    from tests.support.servers.tls import Authority
-    from tests.synthetics.probes.conftest import Run
 
 ZONE = {
     ("shop.test.", "A"): ["127.0.0.2", "127.0.0.3"],

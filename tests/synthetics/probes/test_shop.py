@@ -1,7 +1,5 @@
 """The shop's probes, against its real storefront."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING
 

@@ -1,9 +1,7 @@
 """The conversion of scripts; `test_recorder.py` has those of the real recorder."""
 
-from __future__ import annotations
-
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -13,9 +11,6 @@ from sightline_synthetics.catalog import load_catalog
 from sightline_synthetics.recorder.codegen import find_browser
 from sightline_synthetics.recorder.conversion import Conversion, convert_script
 from sightline_synthetics.recorder.journey_file import save_journey
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 OPEN = 'page.goto("https://shop.test/")'
 

@@ -1,16 +1,15 @@
 """Playwright's real recorder, headless. A second connection to its browser plays the user."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import signal
 import subprocess
 import sys
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import psutil
 import pytest
@@ -21,12 +20,7 @@ from sightline_synthetics.recorder.codegen import check_device, find_browser, sh
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import wait_until
 from tests.synthetics.journeys.test_browser_start import SOCKET_LIMIT
-from tests.synthetics.probes.servers import closed_port, serve_http
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from tests.synthetics.probes.servers import Site
+from tests.synthetics.probes.servers import Site, closed_port, serve_http
 
 pytestmark = pytest.mark.slow
 HTML = {"Content-Type": "text/html"}

@@ -1,13 +1,11 @@
 """A simulated day: three runners that are killed, frozen and cut off, with runs that are too long, and maintenance."""
 
-from __future__ import annotations
-
 import datetime as dt
 import random
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -15,12 +13,7 @@ from sightline_synthetics.check_model import Check
 from sightline_synthetics.schedule.scheduler import Job, Lane, Scheduler
 from sightline_synthetics.schedule.slots import State, find_slot
 from sightline_synthetics.schedule.windows import Recurrence, Window
-from tests.synthetics.schedule.world import MIDNIGHT, finish
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from tests.synthetics.schedule.world import World
+from tests.synthetics.schedule.world import MIDNIGHT, World, finish
 
 WINDOWS = (
     Window(name="once", start=MIDNIGHT + 1000, duration_s=900),

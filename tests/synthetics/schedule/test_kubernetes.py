@@ -1,7 +1,5 @@
 """`sightline journeys kubernetes`, and the other files that start a runner."""
 
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 from typing import Any

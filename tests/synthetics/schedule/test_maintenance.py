@@ -1,7 +1,5 @@
 """Maintenance windows, from their file to their times."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from pathlib import Path

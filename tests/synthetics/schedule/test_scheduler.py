@@ -1,11 +1,8 @@
 """What becomes of slots, case by case."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -14,13 +11,10 @@ from sightline_synthetics.check_model import Check
 from sightline_synthetics.results import Cause
 from sightline_synthetics.schedule.database import VERSIONS
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-from sightline_synthetics.schedule.scheduler import Lane, Scheduler
+from sightline_synthetics.schedule.scheduler import Job, Lane, Scheduler
 from sightline_synthetics.schedule.slots import find_slot
 from sightline_synthetics.schedule.windows import Window
 from tests.synthetics.schedule.world import MIDNIGHT, World, finish
-
-if TYPE_CHECKING:
-    from sightline_synthetics.schedule.scheduler import Job
 
 BUY = Check(name="buy")
 FIRST = find_slot("buy", "eu", 60, MIDNIGHT)

@@ -1,7 +1,5 @@
 """`sightline journeys serve` as real processes, with a real site, database, browser and backend."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -10,6 +8,7 @@ import socket
 import subprocess
 import threading
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -22,15 +21,13 @@ from werkzeug import Response
 from sightline_core.cli import run
 from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.slots import Slot
 from sightline_synthetics.schedule.state_folder import own_state
 from tests.support.mock_server import MockServer, raw_path
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_synthetics.schedule.slots import Slot
     from tests.support.intakes import LocalBackend
 
 HELD = "{name: held, every: 1d, budget: 100s, http: {url: /held}}"

@@ -1,18 +1,13 @@
 """The timer, and the files that are watched."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.schedule.timer import Timer
 from tests.support.waiting import wait_until
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @pytest.mark.slow

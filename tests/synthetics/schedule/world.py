@@ -1,26 +1,23 @@
 """Runners with a clock that the test moves, on a real database that it can take away."""
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import sqlalchemy as sql
+
 from sightline_synthetics.results import Cause, RunResult
 from sightline_synthetics.schedule.database import Storage, UnavailableError, parse_url
 from sightline_synthetics.schedule.scheduler import Job, Scheduler
 from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.slots import Slot
+from sightline_synthetics.schedule.windows import Window
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    import sqlalchemy as sql
-
     from sightline_synthetics.check_model import Check
-    from sightline_synthetics.schedule.slots import Slot
-    from sightline_synthetics.schedule.windows import Window
 
 MIDNIGHT = 1_798_761_600
 """2027-01-01 00:00 UTC, a Friday."""

@@ -1,11 +1,10 @@
 """The offline parts of `why`: claims, paths, the order of reasons, the verdict and usage errors."""
 
-from __future__ import annotations
-
 import base64
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -22,9 +21,6 @@ from sightline_vault.model.cluster import Policy
 from sightline_vault.model.policy_paths import granting, matches
 from tests.core.http_server import refusing
 from tests.vault.configuration.canned import HUB
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def token(body: Any) -> str:

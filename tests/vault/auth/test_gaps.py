@@ -1,11 +1,9 @@
 """If nothing explains a denial, `why` names the missing evidence and the option that gets it."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import asdict, replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -13,9 +11,6 @@ from click.testing import CliRunner
 from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review, Role, Token
 from sightline_vault.auth.explanation import find_gaps, findings
 from sightline_vault.commands.why import command
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 KNOWN = Evidence(
     mount=Mount("kubernetes/hub", "yes", "https://hub.example", "set"),

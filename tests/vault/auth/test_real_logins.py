@@ -1,16 +1,17 @@
 """Real Vault, real kube-apiserver: one login that succeeds, and all the ways in which it does not, each explained."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from sightline_core.plan.apply import Outcome
 from sightline_core.plan.changes import Action
 from sightline_vault.auth.evidence import read_claims
 from sightline_vault.auth.evidence_collector import Question, gather
@@ -20,21 +21,16 @@ from sightline_vault.client.kubernetes_login import login
 from sightline_vault.configuration.apply import apply
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.provider_base import CachedReader, DesiredState
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.model.cluster import Cluster, Role
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
-from tests.support.servers.kube_apiserver import ISSUER, kube_apiserver
+from tests.support.servers.kube_apiserver import ISSUER, KubeApiServer, kube_apiserver
 from tests.vault.auth.tokens import another_key, key_of, signed
 from tests.vault.configuration.canned import HUB
 from tests.vault.one_node import model_for, one_node, root_client
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_core.plan.apply import Outcome
-    from sightline_vault.model import VaultClusterSpec
-    from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.support.servers.moto import Moto
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(180)]

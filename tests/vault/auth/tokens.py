@@ -1,16 +1,12 @@
 """Tokens as an API server signs them, by whatever key and with whatever claims."""
 
-from __future__ import annotations
-
 import base64
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def key_of(pem: Path) -> rsa.RSAPrivateKey:

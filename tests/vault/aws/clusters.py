@@ -1,7 +1,5 @@
 """Specs for the tests of AWS, and their deployment as the guide has it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 from pathlib import Path

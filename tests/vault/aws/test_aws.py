@@ -1,10 +1,7 @@
 """The files below `aws/`."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -12,11 +9,9 @@ from sightline_aws.names import identifier
 from sightline_aws.reader import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_vault.aws import needs
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.render.output_files import render_aws
 from tests.vault.aws.clusters import hub, moving, template, unusual, with_snapshots
-
-if TYPE_CHECKING:
-    from sightline_vault.model import VaultClusterSpec
 
 SPECS = {
     "hub": hub(),

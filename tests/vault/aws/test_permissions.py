@@ -1,13 +1,12 @@
 """Who may do what: asked of the policies as moto returns them after the deployment, in both regions."""
 
-from __future__ import annotations
-
 import datetime as dt
 import io
 import json
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -26,9 +25,6 @@ from tests.vault.aws.clusters import (
     template,
     with_snapshots,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 pytestmark = pytest.mark.slow
 

@@ -1,14 +1,14 @@
 """The template's resources are created in moto, updated, and read back with boto3."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
-from sightline_vault.model import Naming
+from sightline_vault.model import Naming, VaultClusterSpec
 from tests.support.servers.cloudformation import Account, in_process, serving
 from tests.vault.aws.clusters import (
     FIRST,
@@ -22,12 +22,6 @@ from tests.vault.aws.clusters import (
     unusual,
     with_snapshots,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
 
 pytestmark = pytest.mark.slow
 

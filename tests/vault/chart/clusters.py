@@ -1,7 +1,5 @@
 """The hub's cluster for the tests here, as it is or with fields replaced."""
 
-from __future__ import annotations
-
 import dataclasses
 from pathlib import Path
 from typing import Any

@@ -1,22 +1,19 @@
 """The chart as Helm renders it, once for each cluster."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import yaml_text
 from tests.support import fast_yaml as yaml
 from tests.vault.chart.clusters import CHART, hub, openbao, vault_2
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.commands import Command
 
 CLUSTERS: dict[str, Callable[[], VaultClusterSpec]] = {

@@ -1,11 +1,10 @@
 """The chart by real programs: Helm renders it, the API server takes it, the servers run by what it mounts."""
 
-from __future__ import annotations
-
 import copy
 import datetime as dt
 import json
 import os
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -21,8 +20,6 @@ from tests.support import fast_yaml as yaml
 from tests.vault.chart.clusters import CHART, hub
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
     from tests.support.servers.commands import Command
     from tests.support.servers.json_requests import Answer
     from tests.support.servers.kube_apiserver import KubeApiServer

@@ -1,8 +1,6 @@
 """The arguments by which the chart runs our own image are ones that its commands take."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 import pytest
@@ -11,9 +9,6 @@ from sightline_vault.cli import main
 from sightline_vault.model.derived_names import SPEC_FILE, TLS_FOLDER
 from sightline_vault.render.values import arguments, audit_shippers
 from tests.vault.chart.clusters import HUB, hub
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 LINES = {**arguments(hub()), **{str(each["name"]): each["arguments"] for each in audit_shippers(hub())}}
 

@@ -1,10 +1,9 @@
 """Rendering is deterministic, and leaves no outdated files."""
 
-from __future__ import annotations
-
 import json
 import threading
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -23,9 +22,6 @@ from tests.support import fast_yaml as yaml
 from tests.support.golden import UPDATE
 from tests.support.waiting import DEADLINE_S
 from tests.vault.chart.clusters import CHART, HUB, ROOT, hub, openbao
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 RENDERED = ROOT / "tests" / "vault" / "rendered" / "hub"
 

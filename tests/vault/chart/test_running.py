@@ -1,11 +1,11 @@
 """Real servers by what the chart mounts: they come up, and are replaced one by one."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -16,9 +16,6 @@ from sightline_vault.rollout import ClusterStatus, Pod, roll
 from tests.support.servers.fixtures import require
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
     from sightline_vault.testing import KmsSeal, Site
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster

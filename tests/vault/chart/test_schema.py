@@ -1,8 +1,8 @@
 """The schema of the chart's values: closed, so that what is unsafe or misspelt is refused, not rendered."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -12,9 +12,6 @@ from sightline_vault.render.yaml_format import yaml_text
 from tests.vault.chart.clusters import CHART, hub, openbao
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
     from tests.support.servers.commands import Command
     from tests.vault.chart.conftest import Rendered
 

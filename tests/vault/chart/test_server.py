@@ -1,7 +1,5 @@
 """The server's configuration follows from the spec, and real servers run by it."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 

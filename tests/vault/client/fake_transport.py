@@ -1,16 +1,11 @@
 """Fake servers without a network: each is a function of a request."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from sightline_core.http_client import NoAnswerError
+from sightline_vault.client.connection import Secret
 from sightline_vault.client.transport import Answer, Request
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sightline_vault.client.connection import Secret
 
 
 class FakeWire:

@@ -1,9 +1,9 @@
 """The client for several servers: failover, retries and errors."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -17,10 +17,6 @@ from sightline_vault.client.kubernetes_login import login
 from sightline_vault.client.options import open_client
 from sightline_vault.client.transport import Answer
 from tests.vault.client.fake_transport import FakeWire, says, silent
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 A, B, C = "https://a:8200", "https://b:8200", "https://c:8200"
 GONE = says(500, {"errors": ["local node not active but active cluster node not found"]})

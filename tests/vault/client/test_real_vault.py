@@ -1,8 +1,7 @@
 """The client against three real servers: a leader that dies, certificates by name, what each node says of itself."""
 
-from __future__ import annotations
-
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -13,8 +12,6 @@ from sightline_vault.client.autopilot import state
 from sightline_vault.client.health import health
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(180)]

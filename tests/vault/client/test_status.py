@@ -1,7 +1,5 @@
 """`status` and the health check of `rollout`, through the one address of a port-forward."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

@@ -1,8 +1,6 @@
 """What goes over the wire to a node, and what comes back."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -10,9 +8,6 @@ from sightline_core.http_client import NoAnswerError
 from sightline_vault.client import Connection, Secret
 from sightline_vault.client.transport import HttpTransport, Request
 from tests.core.http_server import ScriptedServer, refusing
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 TOKEN = Secret("hvs.secret")
 

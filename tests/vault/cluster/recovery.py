@@ -1,18 +1,16 @@
 """A root token out of recovery shares."""
 
-from __future__ import annotations
-
 import base64
 import re
 import subprocess
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_vault.model import VaultClusterSpec
 from tests.support.servers.program import need
 from tests.vault.chart.clusters import hub
 
 if TYPE_CHECKING:
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.vault import VaultNode
 
 

@@ -1,12 +1,10 @@
 """`sightline vault init` on a real server: the operators can open their shares, nobody has a root token, once only."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket
 import subprocess
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,14 +13,10 @@ from tests.support import fast_yaml as yaml
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
+from tests.support.servers.moto import Moto
 from tests.vault.chart.clusters import HUB
 from tests.vault.cluster.recovery import new_root, open_hub
 from tests.vault.seal.operators import Person, person
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.support.servers.moto import Moto
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(120)]
 

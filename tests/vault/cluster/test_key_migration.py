@@ -4,11 +4,9 @@ There is no `disabled = "true"` of a second seal here: that moves between kinds 
 Enterprise's. <https://developer.hashicorp.com/vault/docs/concepts/seal#seal-migration>
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -17,14 +15,9 @@ from tests.support.servers import kms_faults
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
 from tests.support.servers.json_requests import Answer
-from tests.support.servers.moto import CREDENTIALS
+from tests.support.servers.moto import CREDENTIALS, Moto
 from tests.support.servers.vault import VaultNode
 from tests.vault.cluster.recovery import new_root, open_hub
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from tests.support.servers.moto import Moto
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(120)]
 

@@ -5,15 +5,15 @@ look every two seconds, so as to be done soon; that a page comes in time by the 
 tests/vault/seal/test_page.py.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import socket
 import subprocess
 import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.request import Request, urlopen
 
 import pytest
@@ -26,18 +26,11 @@ from tests.support.paths import SIGHTLINE
 from tests.support.servers import kms_faults
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
-from tests.support.servers.kms_faults import Fault
-from tests.support.servers.moto import CREDENTIALS
+from tests.support.servers.kms_faults import Fault, FaultyKms
+from tests.support.servers.moto import CREDENTIALS, Moto
+from tests.support.servers.vault_cluster import VaultCluster
 from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.chart.clusters import HUB, hub
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from tests.support.servers.kms_faults import FaultyKms
-    from tests.support.servers.moto import Moto
-    from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 FAULTS = [each for each in Fault if each is not Fault.NONE]

@@ -3,17 +3,15 @@
 The long form of the kills is benchmarks/vault_outage.py.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import shutil
 import subprocess
 import threading
 import time
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -21,19 +19,14 @@ from sightline_vault.certificate_reload import check_certificate, read_pair, rea
 from sightline_vault.testing import KmsSeal, Site, by_model
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers
-from tests.support.servers.background_writers import lost, writing
+from tests.support.servers.background_writers import Writers, lost, writing
 from tests.support.servers.fixtures import require
+from tests.support.servers.moto import Moto
+from tests.support.servers.vault import VaultNode
+from tests.support.servers.vault_cluster import VaultCluster
 from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.chart.clusters import hub
 from tests.vault.seal.mounted import swap
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from tests.support.servers.background_writers import Writers
-    from tests.support.servers.moto import Moto
-    from tests.support.servers.vault import VaultNode
-    from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 

@@ -1,18 +1,14 @@
 """A spec, and what Vault answers to reads, as plain values: recorded from Vault 1.21.0, changed by tests."""
 
-from __future__ import annotations
-
 import copy
+from collections.abc import Collection, Mapping
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.provider_base import CachedReader
 from sightline_vault.model import VaultClusterSpec, read_spec_file
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
 
 HUB = Path(__file__).resolve().parents[3] / "platform" / "vault" / "clusters" / "hub.yaml"
 

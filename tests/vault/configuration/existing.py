@@ -1,16 +1,13 @@
 """Fills a real Vault as a team may have it, and reads its whole state, without the providers."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, seconds_or_text
 from sightline_vault.configuration.policy_text import from_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_vault.client import VaultClient
 
 AUTOPILOT = "sys/storage/raft/autopilot/configuration"

@@ -1,9 +1,8 @@
 """Interrupts an apply at the n-th request: by an uncaught exception, or by SIGKILL."""
 
-from __future__ import annotations
-
 import os
 import signal
+from collections.abc import Iterator
 from contextlib import contextmanager
 from socketserver import BaseRequestHandler, ThreadingTCPServer
 from typing import TYPE_CHECKING, Any
@@ -12,8 +11,6 @@ from tests.support.servers.json_requests import ask
 from tests.support.socket_server import RawHandler, run_server, serve_handler
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_vault.client.connection import Secret
     from sightline_vault.client.transport import Answer, HttpTransport, Request
     from tests.support.servers.vault import VaultNode

@@ -1,18 +1,13 @@
 """Invalid input is reported before any request, with the right exit code."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.cli import run
 from sightline_vault.configuration.policy_text import from_text
 from tests.vault.configuration.canned import HUB
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 DEAD = "https://127.0.0.1:1"
 

@@ -1,7 +1,5 @@
 """Which existing objects a plan may overwrite, and which paths it may use."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

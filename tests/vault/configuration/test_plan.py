@@ -1,15 +1,15 @@
 """Plans: the spec compared with Vault's responses."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from sightline_core.plan.apply import Outcome
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.printer import PlanPrinter
 from sightline_core.yaml_document import load_all
@@ -22,12 +22,6 @@ from sightline_vault.configuration.provider_base import DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.required_permissions import rights
 from tests.vault.configuration.canned import HUB, ROLE, Canned, as_wanted, hub, mounted
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.plan.apply import Outcome
-
 
 SOURCE = load_all(HUB.read_text(), str(HUB))[0][0]
 

@@ -1,7 +1,5 @@
 """On a Vault that a team already uses, the commands change what the plan lists, and nothing else."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from pathlib import Path

@@ -1,11 +1,10 @@
 """Plan, apply and drift on a real server: they converge, from wherever they were ended."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal
 import subprocess
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -13,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
+from sightline_core.plan.apply import Outcome
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.transport import HttpTransport
@@ -22,16 +22,13 @@ from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.configuration.provider_base import CachedReader, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.required_permissions import rights
+from sightline_vault.model import VaultClusterSpec
 from tests.support.paths import SIGHTLINE
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.configuration.interruptions import CutWire, Killed, killing_proxy, sink
 from tests.vault.one_node import model_for, one_node, root_client
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_core.plan.apply import Outcome
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 

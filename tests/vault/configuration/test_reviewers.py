@@ -1,7 +1,5 @@
 """A reviewer's token that will stop working is reported before it is applied."""
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 import json

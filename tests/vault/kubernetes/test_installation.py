@@ -1,10 +1,9 @@
 """From an empty Kubernetes with kubelets to a Vault cluster with a tested backup, by docs/vault/README.md."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -15,9 +14,6 @@ from tests.support.servers.kubernetes.programs import explain_missing, find_imag
 from tests.support.servers.kubernetes.user import User
 from tests.support.waiting import wait_until
 from tests.vault.seal.operators import person
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 IMAGES = find_images()
 SERVERS = ["vault-0", "vault-1", "vault-2"]

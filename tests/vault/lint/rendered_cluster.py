@@ -1,21 +1,16 @@
 """A cluster as Helm renders it, with what it asks of AWS, as plain values that a test may spoil."""
 
-from __future__ import annotations
-
 import copy
 import datetime as dt
 import json
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_vault.lint import LintResult, lint
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.render.output_files import render_aws
 from tests.support.check_pages import EXAMPLES
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_vault.model import VaultClusterSpec
 
 TODAY = dt.date(2026, 11, 25)
 MINIMAL = (EXAMPLES / "VLT165.yaml").read_text().replace("  replica_region: eu-west-1\n", "")

@@ -1,12 +1,9 @@
 """Common misconfigurations of a rendered cluster, each with the rule that must find it."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from tests.vault.lint.rendered_cluster import World
 
 Seed = tuple[str, str, "Callable[[World], object]"]

@@ -1,7 +1,5 @@
 """HCL is parsed to the same value as the equivalent JSON."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

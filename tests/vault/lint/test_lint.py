@@ -1,12 +1,11 @@
 """A spec, or any chart's manifests, gets its findings and its score."""
 
-from __future__ import annotations
-
 import copy
 import json
 import random
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -19,9 +18,6 @@ from sightline_vault.lint.runner import RULES
 from tests.support import fast_yaml as yaml
 from tests.support.check_pages import EXAMPLES
 from tests.vault.lint.rendered_cluster import TODAY
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 HUB = Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml"
 UPSTREAM = Path(__file__).parent / "upstream.yaml"

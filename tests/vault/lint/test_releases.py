@@ -1,7 +1,5 @@
 """The rules that depend on the release of an image find what it does, and nothing in other releases."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The folder of `sightline vault render` has no finding, and a change that is made in it by hand has one."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

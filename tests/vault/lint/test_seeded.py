@@ -1,7 +1,5 @@
 """A rendered cluster has no findings, and each misconfiguration is found by its own rule."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path
@@ -14,7 +12,7 @@ from sightline_kube.flows.checker import prove
 from sightline_vault.lint import lint
 from sightline_vault.lint.checklist import State
 from sightline_vault.lint.runner import RULES
-from sightline_vault.model import read_spec, read_spec_file
+from sightline_vault.model import VaultClusterSpec, read_spec, read_spec_file
 from sightline_vault.network import declaration
 from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import yaml_text
@@ -23,7 +21,6 @@ from tests.vault.lint.rendered_cluster import SPECS, TODAY, World
 from tests.vault.lint.seeded import SEEDS
 
 if TYPE_CHECKING:
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.commands import Command
 
 pytestmark = pytest.mark.real_servers

@@ -1,7 +1,5 @@
 """The cluster's file: strict, located, all findings together; and the names that follow from it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

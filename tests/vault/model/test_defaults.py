@@ -1,7 +1,5 @@
 """Values as AWS and registries print them, the defaults of a minimal spec, and warnings about what it lacks."""
 
-from __future__ import annotations
-
 import pytest
 
 from sightline_vault.model import Naming, read_spec

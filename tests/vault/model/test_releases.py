@@ -1,7 +1,5 @@
 """What each release needs, and what the servers' configuration gets for it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

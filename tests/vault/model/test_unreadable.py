@@ -1,9 +1,8 @@
 """Every command reports a spec that is binary or too large."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import click
 import pytest
@@ -12,10 +11,6 @@ from click.testing import CliRunner
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_vault.cli import main
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 
 def with_spec(group: click.Group, above: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], click.Command]]:

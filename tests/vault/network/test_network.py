@@ -1,11 +1,10 @@
 """The NetworkPolicies allow exactly the declared flows."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 import pytest
 
@@ -14,9 +13,6 @@ from sightline_kube.flows.checker import Proof, prove
 from sightline_vault.model import Naming, VaultClusterSpec, read_spec, read_spec_file
 from sightline_vault.model.cluster import AuditDevice
 from sightline_vault.network import declaration, network_policies
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 HUB = Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml"
 

@@ -1,25 +1,20 @@
 """Our commands as processes, and the local backend with the rendered monitors."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.request import Request, urlopen
 
 import pytest
 
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.render.output_files import render_observability
 from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
 
 
 @contextmanager

@@ -3,29 +3,24 @@
 Their shapes are those that a real server of 1.21.0 wrote, hashed and raw. A canary comes in disguises, too.
 """
 
-from __future__ import annotations
-
 import base64
 import dataclasses
 import json
 import random
 import re
 import urllib.parse
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.model.reader import read_spec, read_spec_file
 from sightline_vault.observability.audit.scrubber import Scrubber
 from sightline_vault.observability.audit.vocabulary import vocabulary
 from sightline_vault.observability.datadog_agent import RULES
 from tests.support import fast_yaml as yaml
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 HUB = Path(__file__).resolve().parents[3] / "platform" / "vault" / "clusters" / "hub.yaml"
 CANARY = "s3cr3t-c4n4ry"

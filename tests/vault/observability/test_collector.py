@@ -1,7 +1,5 @@
 """What the collector sends is what Datadog's own check would send."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,15 +1,13 @@
 """The commands from their arguments to their exit codes, without a server."""
 
-from __future__ import annotations
-
 import json
 import random
 import subprocess
 import time
 from collections import Counter
 from contextlib import nullcontext
+from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
 
 import pytest
 from click.testing import CliRunner
@@ -22,9 +20,6 @@ from tests.core.http_server import refusing
 from tests.support.mock_server import MockServer, json_response
 from tests.support.paths import SIGHTLINE
 from tests.vault.observability.events import CANARY, HUB, events
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_existing_events_are_shipped_exactly_once(tmp_path: Path) -> None:

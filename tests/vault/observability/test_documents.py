@@ -1,12 +1,10 @@
 """What the spec renders for Datadog is taken by the project's own checks, fires, recovers, and leads to a runbook."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -16,6 +14,7 @@ from sightline_datadog.document_files import read, write
 from sightline_datadog.references import check_references
 from sightline_datadog.testing.report import run_files
 from sightline_slo.compiler import compile_specs
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import monitors, slos
 from sightline_vault.observability.datadog_agent import (
@@ -30,9 +29,6 @@ from sightline_vault.observability.metric_map import metrics
 from sightline_vault.render.output_files import render_observability
 from sightline_vault.render.values import arguments
 from tests.vault.observability.events import hub, minimal, spec_of
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 HERE = Path(__file__).parent
 RUNBOOKS = Path(__file__).resolve().parents[3] / "docs" / "runbooks" / "vault"

@@ -1,10 +1,10 @@
 """The audit log is read to its end through restarts, rotations and failures of delivery."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -14,10 +14,6 @@ from sightline_vault.observability.audit import rotation
 from sightline_vault.observability.audit.follower import CHUNK, Follower
 from sightline_vault.observability.audit.shipper import Intake, Lines, Shipper, run
 from tests.vault.observability.events import scrubber
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
 
 
 def read_all(follower: Follower, *, deliver: bool = True) -> list[bytes]:

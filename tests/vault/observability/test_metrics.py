@@ -1,12 +1,11 @@
 """`sightline vault metrics` against servers that answer what real ones do, and DogStatsD without an Agent."""
 
-from __future__ import annotations
-
 import json
 import socket
 import threading
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from click.testing import CliRunner
@@ -18,9 +17,6 @@ from sightline_vault.commands.metrics import command
 from sightline_vault.observability.metrics_collector import Session
 from tests.support.mock_server import MockServer, raw_path
 from tests.vault.observability.events import HUB
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 HEALTH = json.dumps({"initialized": True, "sealed": False, "standby": False})
 

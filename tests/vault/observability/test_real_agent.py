@@ -1,10 +1,9 @@
 """The rendered configuration of the token's agent, run by the real `vault agent` against real servers."""
 
-from __future__ import annotations
-
 import json
 import stat
 import subprocess
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -15,8 +14,6 @@ from tests.support.servers.fixtures import require
 from tests.vault.observability.events import hub
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.support.servers.moto import Moto
 

@@ -1,8 +1,8 @@
 """A real server, looked at and shipped by our commands, and the pages that come of it in the local backend."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -14,9 +14,6 @@ from tests.vault.observability.backend import call, pushed, serving, started, st
 from tests.vault.observability.events import CANARY, HUB, hub
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 

@@ -1,12 +1,12 @@
 """Events that a real server wrote, hashed and raw, leave without a secret; rotation under load loses none."""
 
-from __future__ import annotations
-
 import base64
 import json
 import threading
 import time
 import uuid
+from collections.abc import Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
 import pytest
@@ -19,9 +19,6 @@ from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.observability.events import CANARY, apply_rules, hub, scrubber, secrets
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault import VaultNode
     from tests.support.servers.vault_cluster import VaultCluster

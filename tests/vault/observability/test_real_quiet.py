@@ -1,40 +1,32 @@
 """A healthy cluster of a minimal spec triggers no monitor. `make test-platform-next` runs it with the newer Vault."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess
 import time
 from contextlib import ExitStack
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from sightline_core.cli import run
 from sightline_signing.key_files import generate
-from sightline_vault.model import Naming
+from sightline_vault.model import Naming, VaultClusterSpec
 from sightline_vault.observability.metric_map import metrics
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers.fixtures import require
-from tests.support.servers.kube_apiserver import ISSUER
-from tests.support.servers.moto import CREDENTIALS, REGION
+from tests.support.servers.kube_apiserver import ISSUER, KubeApiServer
+from tests.support.servers.moto import CREDENTIALS, REGION, Moto
 from tests.support.servers.program import need
+from tests.support.servers.vault import VaultNode
 from tests.support.servers.vault_cluster import servers
 from tests.support.waiting import wait_until
 from tests.vault.audit_socket import audit_socket
 from tests.vault.observability.backend import call, pushed, serving, started, states
 from tests.vault.observability.events import HUB, hub, minimal, spec_of
 from tests.vault.snapshots.estates import s3_client
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
-    from tests.support.servers.kube_apiserver import KubeApiServer
-    from tests.support.servers.moto import Moto
-    from tests.support.servers.vault import VaultNode
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 

@@ -3,8 +3,6 @@
 The newer one is `vault-next` of `make tools`, or the one that SIGHTLINE_VAULT_NEXT names.
 """
 
-from __future__ import annotations
-
 import threading
 from pathlib import Path
 from typing import TYPE_CHECKING

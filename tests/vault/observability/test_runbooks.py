@@ -1,7 +1,5 @@
 """The runbooks hold: sections, links, and every command read by the program that would read it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

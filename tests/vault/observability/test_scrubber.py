@@ -1,7 +1,5 @@
 """No secret leaves with an audit event, and what was denied is counted."""
 
-from __future__ import annotations
-
 import json
 import random
 from typing import Any

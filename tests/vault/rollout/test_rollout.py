@@ -1,8 +1,7 @@
 """A rollout: one server at a time, the leader last, and never on while something is not as it should be."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -16,8 +15,6 @@ from tests.support.servers.fixtures import require
 from tests.vault.chart.clusters import hub
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.support.servers.kube_apiserver import KubeApiServer
 
 

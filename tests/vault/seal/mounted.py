@@ -3,14 +3,9 @@
 https://github.com/kubernetes/kubernetes/blob/master/pkg/volume/util/atomic_writer.go
 """
 
-from __future__ import annotations
-
 import itertools
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
+from collections.abc import Mapping
+from pathlib import Path
 
 _generations = itertools.count(1)
 

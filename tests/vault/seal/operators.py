@@ -1,7 +1,5 @@
 """Operators with keys of their own, made anew: no secret key is kept in the repository."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import dataclass
 

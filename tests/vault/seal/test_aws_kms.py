@@ -1,7 +1,5 @@
 """Errors of KMS through the real boto3 get the right class of failure."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

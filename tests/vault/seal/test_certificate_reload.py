@@ -1,14 +1,12 @@
 """A renewed certificate reaches the server once it fits, and no other does."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import signal
 import subprocess
 import sys
 import threading
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -28,9 +26,6 @@ from tests.support.servers.tls import Authority
 from tests.support.socket_server import create_tls
 from tests.support.waiting import DEADLINE_S
 from tests.vault.seal.mounted import swap
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 NOW = dt.datetime.now(dt.UTC)
 ONE, TWO = CertificateStatus("1" * 64, NOW), CertificateStatus("2" * 64, NOW)

@@ -1,9 +1,7 @@
 """The commands as they are called: exit codes, lines, and what is refused before anything is asked."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,9 +13,6 @@ from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import create_tls
 from tests.vault.chart.clusters import HUB
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def test_a_probe_of_a_denied_key_exits_1(

@@ -1,11 +1,11 @@
 """An initialisation is guarded, saves the shares before all else, and leaves no root token behind."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -17,10 +17,6 @@ from sightline_vault.seal.initialisation import Initialisation
 from sightline_vault.seal.operator_keys import Key, read_key
 from tests.vault.client.fake_transport import FakeWire, silent
 from tests.vault.seal.operators import person
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 FIRST, SECOND = "https://vault-0:8200", "https://vault-1:8200"
 ROOT = "hvs.the-root-token"

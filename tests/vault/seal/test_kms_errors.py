@@ -1,7 +1,5 @@
 """Errors of boto3 are classified for alerts."""
 
-from __future__ import annotations
-
 import pytest
 from botocore.exceptions import (  # type: ignore[import-untyped]  # botocore ships none
     ClientError,

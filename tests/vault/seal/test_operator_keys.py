@@ -1,7 +1,5 @@
 """Recovery keys are not encrypted for unusable, shared or example keys."""
 
-from __future__ import annotations
-
 import datetime as dt
 
 import pysequoia

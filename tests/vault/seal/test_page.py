@@ -1,7 +1,7 @@
 """By the intervals that are shipped, a key that fails pages within a minute, whenever it fails."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -14,9 +14,6 @@ from sightline_vault.seal.probe import CONNECT_S, OK, READ_S, Prober, ProbeResul
 from tests.vault.chart.clusters import hub
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
     from sightline_local.evaluator.webhook_payload import Notification
 
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")

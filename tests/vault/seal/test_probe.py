@@ -1,11 +1,11 @@
 """The probe reports every result, and keeps running."""
 
-from __future__ import annotations
-
 import json
 import socket
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -14,10 +14,6 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.seal.kms_errors import Failure
 from sightline_vault.seal.probe import Prober, ProbeResult, format_log, probe, send
 from tests.support.waiting import DEADLINE_S
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 
 class Turned:

@@ -1,22 +1,18 @@
 """A real cluster by the hub's spec, with a bucket and keys at moto, ready for the snapshot commands."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.key_files import FileSigner, generate
 from sightline_vault.client import Connection, Secret, VaultClient
-from sightline_vault.model import Naming
+from sightline_vault.model import Naming, VaultClusterSpec
 from sightline_vault.render.yaml_format import spec_text
 from tests.vault.configuration.canned import hub
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault import VaultNode
     from tests.support.servers.vault_cluster import VaultCluster

@@ -1,22 +1,17 @@
 """Snapshots as Vault writes them, made without Vault, and a thousand ways to break them."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io
 import json
 import random
 import tarfile
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Mapping
 
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from sightline_vault.snapshots.raft_archive import MEMBERS, META, SEALED, STATE, SUMS
 from sightline_vault.snapshots.sealed_data import KmsDecryptError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 IV = bytes(12)
 ARN = "arn:aws:kms:eu-west-1:123456789012:key/seal"

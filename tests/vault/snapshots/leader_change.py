@@ -1,15 +1,9 @@
 """A cluster whose leader is changed once in the midst of a snapshot."""
 
-from __future__ import annotations
+from collections.abc import Callable, Iterator
 
-from typing import TYPE_CHECKING
-
+from sightline_vault.client import VaultClient
 from sightline_vault.snapshots.cluster_api import VaultSource
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_vault.client import VaultClient
 
 
 class Changing(VaultSource):

@@ -1,10 +1,9 @@
 """Manifests, keys and stores for the tests of snapshots."""
 
-from __future__ import annotations
-
 import datetime as dt
 import hashlib
-from typing import TYPE_CHECKING, BinaryIO
+from collections.abc import Iterator
+from typing import BinaryIO
 
 from cryptography.hazmat.primitives.asymmetric import ec
 
@@ -12,9 +11,6 @@ from sightline_signing.key_files import FileSigner
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from sightline_vault.snapshots.store import ListedObject, LockedError, ObjectExistsError, Stat
 from tests.vault.snapshots.files import ARN
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 NOW = dt.datetime(2026, 11, 25, 10, 0, tzinfo=dt.UTC)
 

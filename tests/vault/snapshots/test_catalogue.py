@@ -1,11 +1,9 @@
 """What is stored is read back, listed by its manifest, kept long enough, and never half there."""
 
-from __future__ import annotations
-
 import datetime as dt
 import io
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -15,9 +13,6 @@ from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, UNTRUSTED_MANIFE
 from sightline_vault.snapshots.manifest import SUFFIX, Canary
 from tests.vault.snapshots.files import FakeKms, snapshot
 from tests.vault.snapshots.makes import NOW, Killed, MemoryStore, manifest_of, signer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 KEY = signer()
 VERIFIERS = [KEY.verifier()]

@@ -1,10 +1,9 @@
 """What the snapshot commands say on a person's machine, and what they need of the user and the program."""
 
-from __future__ import annotations
-
 import os
 import pwd
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from werkzeug import Response
@@ -18,10 +17,6 @@ from sightline_vault.snapshots.temporary_server import adapt_spec
 from tests.support.mock_server import MockServer, json_response
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.snapshots.files import snapshot
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 TOOLBOX = "kubectl -n vault create job toolbox-now --from=cronjob/vault-toolbox"
 

@@ -1,7 +1,5 @@
 """A drill checks the restored data, and reports the result."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -1,11 +1,10 @@
 """A drill that fails pages: its own datagrams into the local backend, where the monitor of the spec looks."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.request import Request, urlopen
 
 import pytest
@@ -18,9 +17,6 @@ from tests.support.paths import SIGHTLINE
 from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.snapshots.makes import signer
 from tests.vault.snapshots.test_drill import SPEC, outcome
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 pytestmark = pytest.mark.slow
 

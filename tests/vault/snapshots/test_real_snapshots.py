@@ -1,7 +1,5 @@
 """Snapshots of a real server, from taking one to the drill that fails for a poisoned one."""
 
-from __future__ import annotations
-
 import datetime as dt
 import http.client
 import io
@@ -14,6 +12,7 @@ import ssl
 import subprocess
 import time
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -29,6 +28,7 @@ from sightline_vault.snapshots import temporary_server
 from sightline_vault.snapshots.aws import PART, AwsKms, S3Store
 from sightline_vault.snapshots.catalogue import entries, key_of, upload_snapshot
 from sightline_vault.snapshots.cluster_api import VaultSource
+from sightline_vault.snapshots.manifest import Manifest
 from sightline_vault.snapshots.store import LockedError, ObjectExistsError
 from sightline_vault.snapshots.take import Job, take
 from sightline_vault.snapshots.verification import check
@@ -40,9 +40,6 @@ from tests.vault.snapshots.files import corruptions
 from tests.vault.snapshots.leader_change import Changing
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.snapshots.manifest import Manifest
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 

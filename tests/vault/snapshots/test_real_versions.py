@@ -1,13 +1,12 @@
 """Vault 2.x: who may generate a root token, and snapshots of both versions."""
 
-from __future__ import annotations
-
 import base64
 import io
 import json
 import subprocess
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
@@ -15,16 +14,11 @@ from sightline_core.cli import run
 from sightline_vault.snapshots.recovery_key import decode_token
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers.fixtures import require
+from tests.support.servers.moto import Moto
 from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import servers
 from tests.vault.snapshots.estates import Estate, estate
 from tests.vault.snapshots.test_real_snapshots import answer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from tests.support.servers.moto import Moto
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(240)]
 

@@ -1,7 +1,5 @@
 """A restore only goes into the confirmed cluster, and by default only from its own snapshots."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 

@@ -1,12 +1,10 @@
 """A snapshot is read to its last byte, and invalid ones are reported."""
 
-from __future__ import annotations
-
 import gzip
 import tarfile
 import tracemalloc
 import zlib
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import pytest
 
@@ -28,9 +26,6 @@ from tests.vault.snapshots.files import (
     tarred,
 )
 from tests.vault.snapshots.makes import manifest_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 KMS = FakeKms()
 

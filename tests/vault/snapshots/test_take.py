@@ -1,8 +1,7 @@
 """A snapshot is taken from whoever leads, and one that a change of leaders spoiled is taken again."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
 
 import pytest
 
@@ -14,10 +13,6 @@ from sightline_vault.snapshots.take import Job, hash_canary, link_file, take
 from sightline_vault.snapshots.verification import check, read_pieces
 from tests.vault.snapshots.files import FakeKms, packed, snapshot, unpacked
 from tests.vault.snapshots.makes import NOW
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
 
 KMS = FakeKms()
 A, B = "https://a:8200", "https://b:8200"

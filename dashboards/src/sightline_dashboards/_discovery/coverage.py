@@ -1,8 +1,7 @@
 """Decides whether dashboards show the data of a widget already, in whatever form."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -10,8 +9,6 @@ from sightline_datadog.document_fields import texts
 from sightline_datadog.query import canonical, parse_metric_query, tree
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_dashboards.service import Service
 
 LOG_STREAM = ""

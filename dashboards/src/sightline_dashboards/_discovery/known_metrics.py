@@ -3,8 +3,6 @@
 The names are those of https://docs.datadoghq.com/opentelemetry/integrations/runtime_metrics/.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,22 +1,16 @@
 """Compares what a service sends with dashboards, for `sightline dashboards missing`."""
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
+from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_dashboards._discovery.coverage import list_uses
 from sightline_dashboards._discovery.survey import Findings, Survey
 from sightline_dashboards.service import Service
+from sightline_datadog.documents import Document
 from sightline_datadog.session import open_session
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.console import Console
-    from sightline_datadog.documents import Document
 
 
 def report_missing(service: Service, documents: Sequence[Document], console: Console, *, as_json: bool) -> ExitCode:

@@ -1,7 +1,5 @@
 """Proposed widgets, as calls of the methods of `Service`, and the Python that makes these calls."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,21 +1,15 @@
 """Reads from Datadog's API what services have sent in the last day. What cannot be read is noted, not raised."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any
 
 from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_datadog.answers import Partial, parse_metric_names, parse_tags, read_answer
 from sightline_datadog.names import normalize_metric, normalize_service
 from sightline_datadog.series import Data, Failed, read_series
+from sightline_datadog.transport_protocol import Transport
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_datadog.transport_protocol import Transport
-
-Value = TypeVar("Value")
 WINDOW_S = 86400
 
 
@@ -72,7 +66,7 @@ class Reader:
             found.append(None if isinstance(result, Failed) else isinstance(result, Data))
         return found
 
-    def _read(
+    def _read[Value](
         self,
         what: str,
         scope: str,

@@ -1,10 +1,9 @@
 """Finds the widgets that services have data for."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
@@ -13,18 +12,15 @@ from sightline_dashboards._discovery.known_metrics import RUNTIME_CHARTS, is_own
 from sightline_dashboards._discovery.proposals import DEPENDENCIES, LOGS, OWN_METRICS, REQUESTS, RUNTIME, Proposal
 from sightline_dashboards._discovery.reader import Reader
 from sightline_dashboards.service import Service
+from sightline_datadog.transport_protocol import Transport
 from sightline_slo.suggestions.api import Api
 from sightline_slo.suggestions.discovery import NotMeasurableError, Operation, list_operations, rank_entries
 from sightline_slo.suggestions.known_names import GUESSED
 from sightline_slo.telemetry.traces import OUTGOING_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_core.console import Console
-    from sightline_datadog.transport_protocol import Transport
 
-Item = TypeVar("Item")
 MAX_DEPENDENCY_WIDGETS = 12
 MAX_OWN_METRICS = 12
 _METHODS = {"count": "count", "rate": "count", "gauge": "gauge", "distribution": "distribution"}
@@ -166,7 +162,7 @@ class Survey:
         return [found[use] if use in found else self._reader.has_logs(use.text) for use in uses]
 
 
-def _limit(items: Sequence[Item], limit: int, noun: str, omitted: list[str]) -> Sequence[Item]:
+def _limit[Item](items: Sequence[Item], limit: int, noun: str, omitted: list[str]) -> Sequence[Item]:
     if len(items) > limit:
         omitted.append(f"{count_of(len(items) - limit, noun)}: the limit is {limit}")
     return items[:limit]

@@ -1,7 +1,5 @@
 """The shop's dashboard: SLOs, business metrics and services."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_dashboards.layout import Group, place

@@ -4,8 +4,6 @@ A stack only creates resources in its own region. So the template has the resour
 differ. docs/eks/aws-policies.md has the order of the deployments.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

@@ -5,15 +5,12 @@ https://docs.aws.amazon.com/eks/latest/userguide/pod-id-role.html,
 https://docs.aws.amazon.com/kms/latest/developerguide/key-policy-default.html
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_aws.names import identifier
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_aws.needs import AwsNeeds, Role
 
 Statement = dict[str, Any]

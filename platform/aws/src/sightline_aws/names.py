@@ -1,7 +1,5 @@
 """Derives names that AWS accepts from the declared ones. Different names never give the same result."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 

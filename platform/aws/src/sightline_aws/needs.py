@@ -3,8 +3,6 @@
 A component declares them as `AwsNeeds`. `cloudformation` makes a template of that value; other tools read its JSON.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Annotated
 

@@ -6,8 +6,7 @@ https://docs.aws.amazon.com/AmazonS3/latest/userguide/amazon-s3-policy-keys.html
 https://docs.aws.amazon.com/AmazonS3/latest/userguide/replication-config-for-kms-objects.html
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +14,6 @@ from sightline_aws import iam
 from sightline_aws.iam import Statement, Text, allow, below, document
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_aws.needs import AwsNeeds, Bucket, Key
 
 USE = ("kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*")

@@ -1,7 +1,5 @@
 """Reads the declaration of AWS resources from JSON or YAML, and checks its names, references and grants."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Mapping
 

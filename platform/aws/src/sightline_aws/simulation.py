@@ -6,8 +6,6 @@ it and the bucket policy does not deny it. An unknown condition operator counts 
 statements, and not met in `Deny` statements.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

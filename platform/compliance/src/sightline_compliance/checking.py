@@ -9,8 +9,6 @@
 Built-in checks and plug-ins are declared alike.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """Finds the built-in checks."""
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Mapping
 from functools import cache

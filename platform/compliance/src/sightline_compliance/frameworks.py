@@ -1,7 +1,5 @@
 """The frameworks and their controls, read from the catalogues in `data/`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache

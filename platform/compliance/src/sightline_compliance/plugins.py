@@ -1,27 +1,24 @@
 """Imports the checks of plug-ins."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Mapping
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_compliance.checking import Check, Result
 from sightline_compliance.discovery import list_checks
 from sightline_compliance.frameworks import load_controls, suggest_control
 from sightline_compliance.project import codes
+from sightline_compliance.project.model import Project
+from sightline_core.diagnostics import Span
 from sightline_core.durations import parse_seconds
 from sightline_core.python_files import PythonFiles
+from sightline_core.spec import Spec
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_compliance.checking import Check, Result
-    from sightline_compliance.project.model import Project
     from sightline_compliance.project.spec import ComplianceSpec
-    from sightline_core.diagnostics import Span
-    from sightline_core.spec import Spec
 
 CHECK_ID = re.compile("[a-z0-9][a-z0-9-]{0,79}")
 

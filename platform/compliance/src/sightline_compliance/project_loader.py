@@ -1,14 +1,16 @@
 """Reads `compliance.yaml` with its public keys, and for a run also the checks and documents."""
 
-from __future__ import annotations
-
 import hashlib
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from datetime import date
 from fnmatch import fnmatchcase
 from operator import attrgetter
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_compliance.checking import Check
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.frameworks import select_controls, suggest_control
 from sightline_compliance.plugins import CHECK_ID, add_plugins
@@ -18,18 +20,12 @@ from sightline_compliance.project.spec import SYSTEM_FIELDS, VERSION, Compliance
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.spec import Codes, read_spec_text
+from sightline_core.spec import Codes, Spec, read_spec_text
 from sightline_core.suggestions import suggestion
 from sightline_signing.key_files import load_verifier
 from sightline_signing.policy.public_keys import read_public_key
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import date
-    from pathlib import Path
-
-    from sightline_compliance.checking import Check
-    from sightline_core.spec import Spec
     from sightline_signing.signer import Verifier
 
 

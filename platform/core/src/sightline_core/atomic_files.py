@@ -3,8 +3,6 @@
 Regular files are replaced by a rename. Devices, pipes, sockets and `/dev/stdout` are written to. Links are followed.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

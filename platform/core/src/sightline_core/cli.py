@@ -1,7 +1,5 @@
 """The command `sightline`."""
 
-from __future__ import annotations
-
 import io
 import os
 import sys
@@ -68,7 +66,7 @@ def run(argv: Sequence[str]) -> int:
         usage = io.StringIO()
         error.show(usage)
         console.notes(usage.getvalue().rstrip())
-    except (click.Abort, KeyboardInterrupt):
+    except click.Abort, KeyboardInterrupt:
         console.error("interrupted")
         return ExitCode.INTERRUPTED
     except SightlineError as error:

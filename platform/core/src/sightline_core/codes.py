@@ -1,7 +1,5 @@
 """The codes of findings, with the explanations for `sightline rule CODE` and `docs/checks`."""
 
-from __future__ import annotations
-
 import ast
 import pkgutil
 import re

@@ -4,8 +4,6 @@ The module has the click command as `command`. The first line of its docstring i
 source without importing the module.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path

@@ -1,7 +1,6 @@
 """The sub-commands of `sightline`, which are imported only when called, because some take seconds to import."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -10,7 +9,6 @@ import click
 from sightline_core.suggestions import did_you_mean
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
     from importlib.metadata import EntryPoint
 
 GROUP = "sightline.commands"

@@ -3,8 +3,6 @@
 No information is in colours alone. Whatever users wrote, the log of a CI job has no commands in these lines.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import sys
@@ -148,6 +146,6 @@ class Console:
 def _terminal_width() -> int:
     try:
         columns = os.get_terminal_size(sys.__stderr__.fileno() if sys.__stderr__ else 2).columns
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 80
     return columns if columns >= 40 else 80

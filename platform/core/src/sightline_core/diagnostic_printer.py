@@ -1,7 +1,5 @@
 """Prints findings with the source lines at their position, as rustc does."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache

@@ -4,8 +4,6 @@ Mistakes of users are findings, which are collected and reported together. Error
 (`sightline_core.errors`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum

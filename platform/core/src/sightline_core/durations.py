@@ -1,7 +1,5 @@
 """Parses and formats durations; a `Form` is the syntax of a format."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Errors of the environment, such as missing files or unreachable servers."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import log

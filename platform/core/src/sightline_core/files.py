@@ -1,7 +1,5 @@
 """Reads the files of users, in any Unicode encoding and up to one limit of size."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
@@ -62,8 +60,8 @@ def read_text(path: Path, *, help: str = "") -> str:  # noqa: A002 - as in `Sigh
     """
     try:
         return _decode(read_bytes(path), str(path))
-    except (OSError, RuntimeError) as error:  # RuntimeError: a link to itself in Python 3.11
-        why = getattr(error, "strerror", None) or "the link refers to itself"
+    except OSError as error:
+        why = error.strerror or str(error)
         raise SightlineError("cannot read a file", where=str(path), why=why, help=help) from error
 
 

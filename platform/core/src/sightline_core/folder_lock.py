@@ -1,7 +1,5 @@
 """Gives one process a state folder for itself."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 from collections.abc import Iterator

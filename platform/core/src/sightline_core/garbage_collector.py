@@ -1,7 +1,5 @@
 """Pauses Python's collector of reference cycles, or lets it run less often."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Runs git in a folder."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

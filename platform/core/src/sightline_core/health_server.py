@@ -1,7 +1,5 @@
 """The small HTTP server of a long-running command, for its health checks and short answers in JSON."""
 
-from __future__ import annotations
-
 import socket
 import socketserver
 import threading

@@ -1,7 +1,5 @@
 """The installed version, and the commands that install extras."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import sys
@@ -104,7 +102,7 @@ def read_direct_url() -> dict[str, Any]:
 
     try:
         return dict(json.loads(distribution(DISTRIBUTION).read_text("direct_url.json") or "{}"))
-    except (PackageNotFoundError, ValueError):
+    except PackageNotFoundError, ValueError:
         return {}
 
 

@@ -1,7 +1,5 @@
 """The format of the JSON that commands print with `--json`."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from collections.abc import Iterable

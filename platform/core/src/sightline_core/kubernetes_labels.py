@@ -1,7 +1,5 @@
 """The syntax of Kubernetes' labels: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/."""
 
-from __future__ import annotations
-
 import re
 
 DNS_SUBDOMAIN = re.compile(r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*")

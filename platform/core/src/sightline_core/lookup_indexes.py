@@ -1,22 +1,17 @@
 """Indexes that replace a loop over all objects inside a loop over all objects."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
 from heapq import merge
 from itertools import accumulate, groupby
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
 
-Item = TypeVar("Item")
-Key = TypeVar("Key", bound=Hashable)
 
-
-def group_by(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, list[Item]]:
+def group_by[Item, Key: Hashable](items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, list[Item]]:
     """Return the items by their key, in order."""
     groups: dict[Key, list[Item]] = {}
     for item in items:
@@ -24,7 +19,7 @@ def group_by(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, lis
     return groups
 
 
-class TermIndex(Generic[Item]):
+class TermIndex[Item]:
     """Finds items by their terms, such as labels or tags."""
 
     def __init__(self, items: Iterable[Item], terms_of: Callable[[Item], Iterable[Hashable]]) -> None:
@@ -51,7 +46,7 @@ class TermIndex(Generic[Item]):
         return sum(len(self._positions.get(term, ())) for term in terms)
 
 
-class RangeIndex(Generic[Item]):
+class RangeIndex[Item]:
     """Finds items by a range of comparable values, both ends included. It is fast if few ranges overlap."""
 
     def __init__(self, items: Iterable[Item], range_of: Callable[[Item], tuple[Any, Any]]) -> None:
@@ -66,7 +61,7 @@ class RangeIndex(Generic[Item]):
         return [self._items[position] for position in positions]
 
 
-class SpanIndex(Generic[Item]):
+class SpanIndex[Item]:
     """Finds the objects that a finding is in."""
 
     def __init__(self, items: Iterable[Item], span_of: Callable[[Item], Span]) -> None:

@@ -1,7 +1,5 @@
 """Checks that addresses are on this machine."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Mapping
 from urllib.parse import urlsplit

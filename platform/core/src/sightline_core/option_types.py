@@ -1,7 +1,5 @@
 """Types of command-line options: durations, and finite numbers in a range."""
 
-from __future__ import annotations
-
 import math
 from typing import Any, Literal
 

@@ -3,8 +3,6 @@
 Nothing that is pushed, rendered or signed may depend on them, because two machines would then disagree.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

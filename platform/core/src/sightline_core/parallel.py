@@ -1,17 +1,11 @@
 """Runs a function on several items in parallel."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
-from typing import TypeVar
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
 
-def ordered(work: Callable[[Item], Result], items: Sequence[Item], workers: int) -> Iterator[Result]:
+def ordered[Item, Result](work: Callable[[Item], Result], items: Sequence[Item], workers: int) -> Iterator[Result]:
     """Yield the result of `work` for each item, in order, from up to `workers` threads.
 
     After an exception, no further items are started. Running ones are not waited for, so that Ctrl-C ends the

@@ -3,8 +3,6 @@
 Not for commands that a user writes: the variable of `env` or `host` would be one of Sightline's settings.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

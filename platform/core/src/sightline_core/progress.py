@@ -1,16 +1,13 @@
 """The progress of long operations, with an estimate of the remaining time."""
 
-from __future__ import annotations
-
 import threading
 import time
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_core.console import Console
 
 _ESTIMATE_AFTER_S = 2.0

@@ -1,7 +1,5 @@
 """Imports users' Python files from a directory, and finds the places of their mistakes."""
 
-from __future__ import annotations
-
 import importlib.util
 import sys
 import traceback

@@ -1,7 +1,5 @@
 """Writes numbers with their nouns or units."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 _MAX_NAMES = 5

@@ -1,7 +1,5 @@
 """Renamed keyword arguments: the old names still work, but are not in the signature."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import Any, TypeVar, cast

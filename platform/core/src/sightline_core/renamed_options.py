@@ -1,7 +1,5 @@
 """Renamed options: the old names still work, but are not in the help."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

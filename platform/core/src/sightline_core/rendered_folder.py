@@ -5,8 +5,6 @@ written first with the old and the new names, and at the end with the new ones, 
 an interruption. Concurrent runs for the same folder wait for each other.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os
@@ -55,7 +53,7 @@ def compare(folder: Path, files: Mapping[str, str], manifest: str, *, only: Coll
             # Do not read pipes and devices.
             if not stat.S_ISREG(place.stat().st_mode) or place.read_bytes() != text.encode():
                 changed.append(name)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             missing.append(name)
         except OSError as error:
             raise _io_error("read", place, error) from error
@@ -140,7 +138,7 @@ def _write_manifest(path: Path, names: Iterable[str]) -> None:
 def _read_manifest(path: Path) -> list[str]:
     try:
         names: Any = json.loads(path.read_text(encoding="utf-8"))["files"]
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
     except (OSError, ValueError, TypeError, KeyError, RecursionError) as error:
         raise _manifest_error(path, str(error)) from error

@@ -1,7 +1,5 @@
 """Explain the code of a finding."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.console import Console

@@ -10,21 +10,16 @@
 `sightline rule CODE` prints the explanation (`sightline_core.codes`).
 """
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from importlib import import_module
-from typing import Any, Generic, ParamSpec, TypeVar
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
 
 __all__ = ["Finding", "rule"]
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +39,7 @@ class Finding:
 
 
 @dataclass(frozen=True)
-class Rule(Generic[P, T]):
+class Rule[**P, T]:
     """A rule; each package defines what `check` takes and yields."""
 
     code: Code
@@ -66,7 +61,7 @@ class Rule(Generic[P, T]):
         )
 
 
-def rule(
+def rule[**P, T](
     code: str, title: str, explanation: str, *, fix: str, severity: Severity = Severity.ERROR
 ) -> Callable[[Callable[P, Iterable[T]]], Rule[P, T]]:
     """Declare a function as a rule. The texts must be literals, because `sightline rule` reads them from the source."""

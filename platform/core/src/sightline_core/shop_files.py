@@ -3,8 +3,6 @@
 They are in `slo/specs` and `synthetics/journeys` of a checkout, and in `shop_files` of an installed package.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _PACKED = Path(__file__).with_name("shop_files")

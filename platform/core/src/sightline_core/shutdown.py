@@ -1,7 +1,5 @@
 """Lets a long-running command finish its work when it is told to stop."""
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Callable, Iterable, Iterator

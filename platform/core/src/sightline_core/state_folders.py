@@ -1,7 +1,5 @@
 """Creates the folders in which commands keep their state, so that they stay out of the user's repository."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Suggests similar names: `did you mean …?`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Reads the times of options such as `--from`: a moment, or a time ago."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 

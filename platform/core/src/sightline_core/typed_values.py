@@ -1,7 +1,5 @@
 """Reads values out of JSON or YAML of any shape. A value of another type counts as missing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

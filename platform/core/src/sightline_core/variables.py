@@ -1,7 +1,5 @@
 """Variables such as `${env}` in users' files."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

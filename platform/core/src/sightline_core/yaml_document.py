@@ -1,13 +1,10 @@
 """YAML documents with the positions of all keys and values."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
     from sightline_core.diagnostics import Diagnostic, Span
 
 Path = tuple[str | int, ...]

@@ -1,7 +1,5 @@
 """The codes of findings about YAML, and the usual causes of syntax errors, which the parser does not name."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 It uses libyaml, which is fifteen times faster than PyYAML's own loader.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ that are something else in YAML 1.1, in the core schema of YAML 1.2 or for go-ya
 command in the log of a CI job.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from json.encoder import encode_basestring

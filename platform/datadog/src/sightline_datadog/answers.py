@@ -4,28 +4,24 @@ Datadog can answer a search with status 200 although it gave up or left somethin
 No records are then no proof that there are none, so a caller has to decide what `Partial` means.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_datadog.series import Failed
 from sightline_datadog.transport_protocol import Answer
 
-Value = TypeVar("Value")
-
 
 @dataclass(frozen=True, slots=True)
-class Complete(Generic[Value]):
+class Complete[Value]:
     """All that Datadog has, which may be nothing."""
 
     value: Value
 
 
 @dataclass(frozen=True, slots=True)
-class Partial(Generic[Value]):
+class Partial[Value]:
     """What Datadog found before it gave up. `warnings` has the detail of each code, such as `unknown_index`."""
 
     value: Value
@@ -38,13 +34,13 @@ class Partial(Generic[Value]):
         return f"Datadog's answer is incomplete ({details})"
 
 
-def read_answer(answer: Answer, parse: Callable[[Any], Value]) -> Complete[Value] | Partial[Value] | Failed:
+def read_answer[Value](answer: Answer, parse: Callable[[Any], Value]) -> Complete[Value] | Partial[Value] | Failed:
     """Return what `parse` finds in the body. A body that it cannot read is a failure, and never an empty result."""
     if not answer.ok:
         return Failed(answer.errors, answer, refused=answer.status == 400)
     try:
         value = parse(answer.body)
-    except (AttributeError, LookupError, TypeError, ValueError):
+    except AttributeError, LookupError, TypeError, ValueError:
         return Failed("unexpected form of the answer", answer)
     warnings = {
         pick_text(warning, "code") or "warning": pick_text(warning, "detail") or pick_text(warning, "title")

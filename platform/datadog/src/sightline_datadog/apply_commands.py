@@ -1,12 +1,14 @@
 """The commands `apply` and `destroy`, and how they and `push` apply a plan."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.console import Console
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.json_output import dumps, envelope
@@ -14,6 +16,7 @@ from sightline_core.plan.apply import Result, apply_and_report
 from sightline_core.plan.changes import Action
 from sightline_core.plan.confirmation import confirm
 from sightline_core.plan.printer import print_plan
+from sightline_datadog.documents import Kind
 from sightline_datadog.settings import LOCAL
 from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.apply import apply, apply_parts
@@ -24,12 +27,6 @@ from sightline_datadog.sync.stale_plans import documents_of, refresh
 from sightline_datadog.sync.tag_policies import check_tag_policies
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from sightline_core.console import Console
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Kind
     from sightline_datadog.session import Session
 
 

@@ -3,8 +3,6 @@
 The limits are from `EventPayload` in release 2.62.0 of Datadog's client.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads and checks documents together with Terraform plans, states and Kubernetes manifests."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Container, Sequence
 from dataclasses import dataclass, field

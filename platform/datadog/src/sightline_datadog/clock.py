@@ -1,7 +1,5 @@
 """The current time, for commands. Everything else gets the time as an argument."""
 
-from __future__ import annotations
-
 import datetime as dt
 
 

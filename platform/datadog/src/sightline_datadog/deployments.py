@@ -3,18 +3,15 @@
 The limits are from `DORADeploymentRequestAttributes` in release 2.62.0 of Datadog's client.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.sync.responses import extract, require_available
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Transport
 
 PATH = "/api/v2/dora/deployment"

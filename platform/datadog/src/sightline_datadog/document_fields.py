@@ -1,20 +1,16 @@
 """Reads the parts of a document that several rules need: queries, options, widgets and texts."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind, list_contents
-from sightline_datadog.query import read_monitor_query, tree
+from sightline_datadog.query import Problem, read_monitor_query, tree
+from sightline_datadog.query.alert_nodes import AnyMonitorQuery
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_core.yaml_document import Path
-    from sightline_datadog.query import Problem
-    from sightline_datadog.query.alert_nodes import AnyMonitorQuery
 
 DocumentIndex = dict[tuple[Kind, str], Document]
 """The documents that are checked together, by kind and key. An object that a backend has stored has the key `#ID`."""

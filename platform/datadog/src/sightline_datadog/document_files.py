@@ -1,7 +1,5 @@
 """Reads and writes documents as files called `<kind>.<key>.json` or `.yaml`, with the JSON of Datadog's API."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,8 +1,7 @@
 """Documents: Datadog objects as they are declared."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property, reduce
@@ -12,8 +11,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from sightline_core.variables import parse_value, substitute
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Path
     from sightline_datadog.json_positions import Places

@@ -1,7 +1,5 @@
 """Turns the resources of Terraform and the Datadog Operator into documents, which are checked but never pushed."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Recognises the files of other tools that manage Datadog objects: Terraform and the Datadog Operator."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

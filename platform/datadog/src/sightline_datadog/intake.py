@@ -1,24 +1,27 @@
 """Requests to the intake of Datadog or the local backend, and what their responses mean."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, NoAnswerError, is_http_url, secret_variable, without_credentials
+from sightline_core.http_client import (
+    HttpClient,
+    NoAnswerError,
+    Response,
+    is_http_url,
+    secret_variable,
+    without_credentials,
+)
 from sightline_core.http_client.retry_policy import asked_wait
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs.markdown import flat
 from sightline_datadog.sites import SITES, check_address, is_datadog
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_core.http_client import Response
     from sightline_datadog.settings import Target
 
 TIMEOUT_S = 15.0

@@ -4,8 +4,6 @@ The standard library parses JSON quickly but keeps no positions. Most documents 
 slower pass only runs if there is one.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from bisect import bisect_right

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/integrations/guide/cloud-metric-delay/
 """
 
-from __future__ import annotations
-
 _LATENESS_S = {"alibabacloud": 8 * 60, "aws": 12 * 60, "azure": 5 * 60, "cloudflare": 15 * 60, "gcp": 8 * 60}
 """By the first part of a metric's name."""
 RECOMMENDED_DELAY_S = 15 * 60

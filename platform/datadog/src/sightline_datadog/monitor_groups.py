@@ -1,7 +1,5 @@
 """Reads the states of a monitor's groups from its body in Datadog's API, with `group_states` and `with_downtimes`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

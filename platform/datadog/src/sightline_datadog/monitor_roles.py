@@ -1,21 +1,17 @@
 """What a monitor is for: its role in an alert, its SLO and its parts, read from its body."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.monitors import COMBINED_PAGE, GUARD_PARTS, SITE_PART, WINDOW_PART
 from sightline_datadog.ownership import Mark, identify
 from sightline_datadog.query.monitor import find_slo_id
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 _TRAFFIC = "-traffic"
 _REPEATS_FAILING = re.compile(r"journey\.[^.]+\.(delayed|alone)")

@@ -1,7 +1,5 @@
 """Builders of monitors in the form of Datadog's API."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

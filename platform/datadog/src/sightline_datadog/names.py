@@ -4,8 +4,6 @@ The rules are those of the Agent: https://github.com/DataDog/datadog-agent, `pkg
 described in https://docs.datadoghq.com/getting_started/tagging/ and https://docs.datadoghq.com/metrics/custom_metrics/.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from functools import lru_cache

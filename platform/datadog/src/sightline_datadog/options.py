@@ -1,21 +1,17 @@
 """Options that several commands share."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from sightline_core.formats.option import AUTOMATIC
 from sightline_datadog.ownership import PROJECT
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Command = Callable[..., Any]
+type Command = Callable[..., Any]
 
 ALL = 10**9
 """The value of `--allow-deletes all`."""

@@ -6,8 +6,6 @@ text are recognised by their name (`documents.NATURAL`). The repository that pus
 where releases that do not know it take it for text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,9 +1,9 @@
 """Plan a request against Datadog or a snapshot, or say why it cannot be planned. Nothing is printed here."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import cache, partial
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, has_errors
@@ -15,11 +15,11 @@ from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import hide_sensitive
 from sightline_core.project.moves import follow_project
 from sightline_datadog.checks import check
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import ALL
 from sightline_datadog.ownership import Mark
 from sightline_datadog.project_documents import find_declared, find_takeovers, keep_undecided
-from sightline_datadog.references import references
+from sightline_datadog.references import Address, references
 from sightline_datadog.reports.formats import PlanReport
 from sightline_datadog.sync import snapshot
 from sightline_datadog.sync.combined_pages import ROUTING_KINDS, check_pages_remain, check_routing, list_pages
@@ -34,21 +34,16 @@ from sightline_datadog.sync.losses import DEPENDENT_KINDS, LOSS, find_losses, ke
 from sightline_datadog.sync.matching import match_objects
 from sightline_datadog.sync.moves import apply_moves, find_collisions, find_dead_ends, find_reused_names, find_stranded
 from sightline_datadog.sync.plan import Plan, combine, level_deletions, plan
+from sightline_datadog.sync.remote import RemoteObject
 from sightline_datadog.sync.repositories import claim, find_foreign, report_foreign
+from sightline_datadog.sync.snapshot import Snapshot
 from sightline_datadog.sync.tag_policies import check_tag_policies
 from sightline_datadog.sync.target_filter import drop_other_deletions, leave_deletions, select_targets
 from sightline_datadog.sync.validation import validate_monitors
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-    from pathlib import Path
-
-    from sightline_datadog.documents import Document
     from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.references import Address
     from sightline_datadog.session import Session
-    from sightline_datadog.sync.remote import RemoteObject
-    from sightline_datadog.sync.snapshot import Snapshot
 
 
 def select_documents(request: PushRequest) -> list[Document]:

@@ -1,8 +1,7 @@
 """What the project file declares, so that the `push` of one part does not delete the objects of another."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
 from pathlib import Path
@@ -15,17 +14,14 @@ from sightline_core.git import name_repository, query_git
 from sightline_core.plan.changes import Action
 from sightline_core.project import codes
 from sightline_core.project.discovery import find_project
-from sightline_core.project.moves import follow_project
+from sightline_core.project.model import Environment, Project
+from sightline_core.project.moves import Move, follow_project
+from sightline_datadog.documents import Document
 from sightline_datadog.sync.moves import is_removed
 from sightline_datadog.sync.repositories import FOLDER_SEPARATOR
 from sightline_datadog.sync.target_filter import leave_deletions
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sightline_core.project.model import Environment, Project
-    from sightline_core.project.moves import Move
-    from sightline_datadog.documents import Document
     from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.sync.remote import RemoteObject
 

@@ -1,10 +1,11 @@
 """The commands `plan`, `drift` and `push` of a project, `sightline datadog`, `slo` and `dashboards`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
@@ -25,16 +26,12 @@ from sightline_datadog.planner import (
 from sightline_datadog.reports.formats import describe_report, print_report, reporting_errors
 from sightline_datadog.reports.titles import DRIFT, PLAN, Wording
 from sightline_datadog.sync import plan_file
+from sightline_datadog.sync.plan import Plan
 from sightline_datadog.sync.printer import PLANNED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from sightline_core.console import Console
     from sightline_datadog.push_request import PushRequest
     from sightline_datadog.session import Session
-    from sightline_datadog.sync.plan import Plan
 
 
 def run_plan(request: PushRequest, console: Console) -> int:

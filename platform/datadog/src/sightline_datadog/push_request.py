@@ -1,24 +1,21 @@
 """The input of `plan`, `drift` and `push`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.formats.option import resolve_format
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import command_path
 from sightline_datadog.project_documents import Origin, read_origin
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Document, Kind
     from sightline_datadog.sync.plan import Plan
     from sightline_datadog.sync.remote import RemoteObject
 
-    Compare = Callable[["PushRequest", Sequence[RemoteObject]], Plan]
+type Compare = Callable[["PushRequest", Sequence[RemoteObject]], Plan]
 
 
 @dataclass(frozen=True, slots=True)

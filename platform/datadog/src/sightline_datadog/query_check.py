@@ -1,15 +1,12 @@
 """Checks single queries, for `sightline datadog query check`: type, syntax tree, canonical form and errors."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, fields, is_dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Span
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_datadog.query.problems import Problem
 
 METRIC, FORMULA = "metric", "formula"

@@ -1,7 +1,5 @@
 """Reads the documents of a file: JSON, or YAML with one or more documents."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable
@@ -105,7 +103,7 @@ def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagno
             # Half of a surrogate pair cannot be encoded: this raises a ValueError.
             json.dumps(body, ensure_ascii=False).encode()
         return [(body, JsonPlaces(text, file))], []
-    except (ValueError, RecursionError, _NeedsLocationError):
+    except ValueError, RecursionError, _NeedsLocationError:
         located, findings = load_all(text, file)
         return [(document.value, document) for document in located], list(findings)
 

@@ -1,8 +1,7 @@
 """References such as `${slo:key}`, which stand for the ID of another document."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
@@ -11,8 +10,6 @@ from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.documents import Document, Kind
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
     from sightline_core.yaml_document import Path
 
 

@@ -1,7 +1,5 @@
 """Builds the searches for spans, logs and events."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

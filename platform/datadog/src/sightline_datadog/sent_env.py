@@ -1,21 +1,18 @@
 """Chooses the tag `env` of a command that sends telemetry, so that it is the one which the project reads."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML_AND_JSON, list_below
+from sightline_core.project.model import Project
 from sightline_datadog import document_files
 from sightline_datadog.names import normalize_tag_value
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_core.console import Console
-    from sightline_core.project.model import Project
 
 
 @dataclass(frozen=True, slots=True)

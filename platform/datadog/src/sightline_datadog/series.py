@@ -3,9 +3,8 @@
 Only `Data` has points, so a caller has to decide what the other two mean.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
@@ -14,8 +13,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Answer, Transport
 
 QUERY_PATH = "/api/v1/query"
@@ -119,7 +116,7 @@ def read_batch(transport: Transport, queries: Sequence[str], start: int, end: in
         if failure := _find_failure(answer):
             return [failure] * len(queries)
         return [_as_result(lines, end) for lines in _parse_lines(answer.body, len(queries))]
-    except (AttributeError, LookupError, TypeError, ValueError):
+    except AttributeError, LookupError, TypeError, ValueError:
         return [Failed("unexpected form of the answer", answer)] * len(queries)
 
 

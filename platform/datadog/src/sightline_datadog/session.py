@@ -1,7 +1,5 @@
 """The connection of a command to its target."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass

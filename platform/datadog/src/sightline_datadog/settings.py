@@ -1,7 +1,5 @@
 """The target of a command: the address of Datadog's API and the keys, from Datadog's own environment variables."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Datadog's sites, and checks that keep keys from going to a mistyped one."""
 
-from __future__ import annotations
-
 from difflib import get_close_matches
 from urllib.parse import urlsplit
 

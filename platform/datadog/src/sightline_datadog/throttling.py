@@ -1,7 +1,5 @@
 """A transport for long reads. It leaves most of each rate limit to others, and gives up on endpoints that fail."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence

@@ -1,12 +1,10 @@
 """Sends requests with Datadog's official client: with plain JSON bodies, our own retries, and within rate limits."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -23,8 +21,6 @@ from sightline_core.renamed_arguments import renamed_arguments
 from sightline_datadog.transport_protocol import Answer, Transport
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_datadog.settings import Target
 
 

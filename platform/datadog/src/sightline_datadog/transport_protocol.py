@@ -1,7 +1,5 @@
 """The answer to a request, and the protocol of what sends requests. Importing this does not import Datadog's client."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads burn rates, alerts and pages from the backend's console API."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """The command `sightline demo`."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import time

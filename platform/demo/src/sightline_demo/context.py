@@ -1,17 +1,14 @@
 """The state that the steps of a run share."""
 
-from __future__ import annotations
-
 import sys
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_demo.json_client import Api
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
     from sightline_core.console import Console
     from sightline_demo.interrupt import Interrupt
     from sightline_demo.options import Options

@@ -1,7 +1,5 @@
 """The environment variables of the demo's processes: no credentials, no proxies, no settings of other runs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from sightline_core.loopback import require_loopback, without_vendor_env

@@ -4,8 +4,6 @@ A signal handler that raises could interrupt the demo between starting a process
 would keep running.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

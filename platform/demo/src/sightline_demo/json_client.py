@@ -1,7 +1,5 @@
 """JSON client for the demo's own servers on this machine."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -61,7 +59,7 @@ class Api:
         while True:
             try:
                 return self._request("GET", target, None, timeout_s)
-            except (NoAnswerError, _BusyError):
+            except NoAnswerError, _BusyError:
                 if not self._retry():
                     raise
             timeout_s = READ_TIMEOUTS_S[1]

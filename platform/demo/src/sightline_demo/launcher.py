@@ -1,11 +1,10 @@
 """Creates the directory of a run of the shop, and opens the run, for the demo and for drills."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import secrets
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,14 +15,12 @@ from sightline_core.state_folders import create_state_folder
 from sightline_demo import ports, stack
 from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
+from sightline_demo.options import Options
 from sightline_demo.supervisor import Supervisor
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.console import Console
     from sightline_demo.interrupt import Interrupt
-    from sightline_demo.options import Options
 
 
 LOGS = "logs"

@@ -3,8 +3,6 @@
 Unlike RSS, PSS can be added up: a page shared by ten processes counts a tenth for each.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path

@@ -7,8 +7,6 @@ Runs as a script (`python -I -S orphan_cleanup.py RUN_ID`) with the standard lib
 little memory.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys
@@ -38,7 +36,7 @@ def signal_groups(groups: set[int], number: int) -> set[int]:
     for group in groups:
         try:
             os.killpg(group, number)
-        except (ProcessLookupError, PermissionError):
+        except ProcessLookupError, PermissionError:
             continue
         alive.add(group)
     return alive
@@ -55,7 +53,7 @@ def end(groups: set[int], run_id: str) -> None:
     for pid in find_run_processes(run_id):
         try:
             os.kill(pid, signal.SIGKILL)
-        except (ProcessLookupError, PermissionError):
+        except ProcessLookupError, PermissionError:
             continue
 
 

@@ -1,7 +1,5 @@
 """Chooses the ports of a run: the default ones if they are free, else others."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the cause of an alert: by following it to its SLO, trace and logs, and by `sightline investigate`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Runs the steps of the demo in order until one fails."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from dataclasses import replace

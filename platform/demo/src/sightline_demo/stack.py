@@ -1,7 +1,5 @@
 """The processes of the demo: the local backend, Redis and six services, with their settings."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping

@@ -1,9 +1,8 @@
 """The summary of a run as text and as JSON, with the command that opens its console again."""
 
-from __future__ import annotations
-
 import shutil
 import sysconfig
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,8 +11,6 @@ from sightline_core.outputs.tables import format_table
 from sightline_demo.context import RunContext, command
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_demo.step_result import StepResult
 
 REOPEN = "to open this run in the console again:"

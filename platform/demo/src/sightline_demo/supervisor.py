@@ -3,14 +3,14 @@
 Each process has its own process group, so that Ctrl-C reaches only the demo, and child processes end with their parent.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal
 import subprocess
 import sys
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import IO, TYPE_CHECKING, Self
 
 from sightline_core.errors import SightlineError
@@ -18,9 +18,6 @@ from sightline_core.outputs import shell
 from sightline_demo import orphan_cleanup
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
     from sightline_demo.interrupt import Interrupt
 
 TAIL_LINES = 15

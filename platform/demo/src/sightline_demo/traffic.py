@@ -1,7 +1,5 @@
 """The demo's traffic: a load test and its ledger."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Runs `sightline investigate --watch` beside the backend, and reads its messages."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

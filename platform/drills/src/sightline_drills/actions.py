@@ -1,12 +1,11 @@
 """Checks, describes and runs the commands and requests of drills."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil
 import subprocess
 import tempfile
+from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -19,8 +18,6 @@ from sightline_core.variables import VARIABLE, substitute
 from sightline_demo.supervisor import end_group, tail
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_demo.interrupt import Interrupt
     from sightline_drills.spec import Action, Request
 

@@ -1,39 +1,41 @@
 """Runs the chosen drills of a file one after the other, once all are checked and confirmed."""
 
-from __future__ import annotations
-
 import sys
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING
 
 import click
 
+from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.quantities import count_of
+from sightline_core.spec import Spec
 from sightline_datadog import settings
 from sightline_demo import launcher, ports
-from sightline_demo.interrupt import DemoInterruptedError
+from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_drills.cause_watch import CauseWatch
 from sightline_drills.codes import INVALID
-from sightline_drills.monitors import MAX_UNJUDGED_PAGING, PAGING, is_chosen, list_environments, select_monitors
+from sightline_drills.monitors import (
+    MAX_UNJUDGED_PAGING,
+    PAGING,
+    Selection,
+    is_chosen,
+    list_environments,
+    select_monitors,
+)
 from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
 from sightline_drills.shop import faults
+from sightline_drills.spec import Drill, DrillFile
 from sightline_drills.verdicts import DrillResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_core.console import Console
     from sightline_core.project.choice import Choice
-    from sightline_core.spec import Spec
-    from sightline_demo.interrupt import Interrupt
     from sightline_drills.actions import ActionRunner
-    from sightline_drills.monitors import Selection
     from sightline_drills.shop.options import ShopOptions
-    from sightline_drills.spec import Drill, DrillFile
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,15 +1,12 @@
 """Runs the watcher of `sightline investigate --watch` during a drill. It sends nothing."""
 
-from __future__ import annotations
-
 import threading
 import time
+from collections.abc import Collection, Iterator, Mapping
 from queue import SimpleQueue
 from typing import TYPE_CHECKING, Literal
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-
     from sightline_investigation.watch.model import Message
 
 POLL_S = 10.0

@@ -1,7 +1,5 @@
 """The command `sightline drill`."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The findings about drills."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 
 INVALID = Code(

@@ -1,7 +1,6 @@
 """Where a drill gets the states of monitors, and its time."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -9,8 +8,6 @@ from sightline_datadog.sync.listing import list_monitors, read_monitor
 from sightline_datadog.transport import ClientTransport
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_datadog.settings import Target
     from sightline_demo.interrupt import Interrupt
     from sightline_drills.monitors import Monitor

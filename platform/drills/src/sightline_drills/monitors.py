@@ -1,8 +1,7 @@
 """Selects the monitors of a drill from the bodies of Datadog's API."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
@@ -13,16 +12,13 @@ from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitor_groups import has_tags, is_paging, notifies_pager
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.ownership import read_mark
-from sightline_drills.spec import Selector
+from sightline_drills.spec import Drill, Selector
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_core.project.choice import Choice
-    from sightline_drills.spec import Drill
 
-    Monitor = Mapping[str, Any]
-    Selection = Mapping[Selector, Sequence[Monitor]]
+type Monitor = Mapping[str, Any]
+type Selection = Mapping[Selector, Sequence[Monitor]]
 
 MAX_MONITORS = 100
 """The monitors of a drill; each is read by one request at every poll."""

@@ -1,27 +1,24 @@
 """The results of drills as findings, text and JSON."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.durations import format_duration
 from sightline_core.formats.report import Case, Report
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
+from sightline_core.spec import Spec
 from sightline_drills import codes
 from sightline_drills.monitors import PAGING
+from sightline_drills.spec import DrillFile, Expectation, Selector
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.codes import Code
-    from sightline_core.spec import Spec
-    from sightline_drills.spec import DrillFile, Expectation, Selector
     from sightline_drills.verdicts import Alert, DrillResult
 
 MAX_NAMED = 10

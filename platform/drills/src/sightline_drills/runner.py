@@ -1,31 +1,25 @@
 """Runs one drill: starts the fault, watches the monitors, and always ends the fault."""
 
-from __future__ import annotations
-
 import math
 import time
+from collections.abc import Callable, Collection
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_datadog.monitor_groups import list_states
+from sightline_datadog.monitor_groups import GroupState, list_states
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
-from sightline_drills.monitors import PAGING
+from sightline_drills.monitors import PAGING, Selection
 from sightline_drills.report import describe_duration
-from sightline_drills.verdicts import DrillResult, NamedCause
+from sightline_drills.spec import Action, Drill, Selector
+from sightline_drills.verdicts import DrillResult, NamedCause, States
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from sightline_datadog.monitor_groups import GroupState
     from sightline_drills.actions import ActionRunner
     from sightline_drills.cause_watch import CauseWatch
     from sightline_drills.monitor_source import MonitorSource
-    from sightline_drills.monitors import Selection
-    from sightline_drills.spec import Action, Drill, Selector
-    from sightline_drills.verdicts import States
 
 STOP_PAUSES_S = (1.0, 4.0)
 """The pauses between the attempts that every action of `stop` gets. The last one is repeated until its `timeout`."""

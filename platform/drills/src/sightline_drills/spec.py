@@ -1,7 +1,5 @@
 """The fields and the reader of `version: sightline/drills/v1`."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping

@@ -1,22 +1,16 @@
 """Turns the states that are seen during a drill into its result."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
-from sightline_datadog.monitor_groups import UNKNOWN
+from sightline_core.errors import SightlineError
+from sightline_datadog.monitor_groups import UNKNOWN, GroupState
 from sightline_datadog.names import normalize_service
 from sightline_drills.monitors import PAGING
+from sightline_drills.spec import Drill, Expectation, Selector
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.errors import SightlineError
-    from sightline_datadog.monitor_groups import GroupState
-    from sightline_drills.spec import Drill, Expectation, Selector
-
-    States = Mapping[Selector, Sequence[GroupState]]
+type States = Mapping[Selector, Sequence[GroupState]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,22 +4,16 @@ Those of `components` only read the specs. Each of the stages derives further on
 for each component that asks for one, and the others cover Vault, too.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_eks.access import component as access
 from sightline_eks.components import declared_parts, merge_values
 from sightline_eks.gitops import argocd_projects as gitops
+from sightline_eks.model.component import Component
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.network import namespace_policies as network
 from sightline_eks.vault import component as vault
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_eks.model.component import Component
-    from sightline_eks.model.fleet import Environment, Fleet
 
 _STAGES = (vault.derive, network.derive, access.derive, gitops.derive)
 

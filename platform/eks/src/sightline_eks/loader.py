@@ -1,7 +1,5 @@
 """Reads a folder of specs, and validates the fleet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,8 +1,7 @@
 """Says what to look at or undo first."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -10,8 +9,6 @@ from sightline_investigation.error_texts import ABORTED, TIMED_OUT, UNREACHABLE
 from sightline_investigation.output.changes import name_subject
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
-
     from sightline_investigation.model import Cause, ChangeEvent, Kind, Signal
 
 INSTANCE = re.compile(r"(k8s\.)?pod([._]name)?|host(\.name)?|service\.instance\.id")

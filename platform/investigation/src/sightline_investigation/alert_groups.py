@@ -1,11 +1,9 @@
 """Groups alerts by their cause, for the console and for `investigate --watch`."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Literal, Protocol, TypeVar
+from typing import Literal, Protocol
 
 from sightline_investigation.model import Event, Question, Report
 
@@ -71,9 +69,6 @@ class Analysis(Protocol):
         """Return the whole answer."""
 
 
-A = TypeVar("A", bound=Alert)
-
-
 def ask_about(alerts: Sequence[Alert], env: str) -> Question:
     """Return the question that alerts raise, with the first and the last ones as events."""
     symptoms = {alert.symptom for alert in alerts}
@@ -98,7 +93,7 @@ def list_kpis(symptoms: Iterable[Symptom]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(kpi for symptom in symptoms for kpi in symptom.kpis))
 
 
-def group_by_cause(
+def group_by_cause[A: Alert](
     alerts: Sequence[A], env: str, onset: int | None, find_first_cause: Callable[[Question], str | None]
 ) -> Iterator[tuple[list[A], Question]]:
     """Yield the alerts that have the same best cause, with a question that has it. Those without one are left out."""

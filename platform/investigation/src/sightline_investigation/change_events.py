@@ -1,7 +1,5 @@
 """The one list of what was done to the system: what was reported to the source, and what its telemetry shows."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 

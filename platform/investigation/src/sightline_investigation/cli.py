@@ -1,7 +1,5 @@
 """The command `sightline investigate`."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

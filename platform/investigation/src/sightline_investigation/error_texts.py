@@ -1,7 +1,5 @@
 """Patterns for the errors of calls, as common drivers and clients word them. They suit both Python and DuckDB."""
 
-from __future__ import annotations
-
 UNREACHABLE = (
     "(?i)refused|connection reset|no such host|(not|to) resolve|ENOTFOUND|unreachable|no route to host|broken pipe"
     "|(not|to|n't) connect|bad connection|connection (is |was )?closed|closed the connection|terminating connection"

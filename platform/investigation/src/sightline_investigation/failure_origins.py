@@ -1,7 +1,5 @@
 """Follows one request to the span in which it failed or waited."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Compares the business KPIs of the alerts in a report's baseline and window. All I/O is in the source."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

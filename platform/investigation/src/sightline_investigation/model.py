@@ -3,8 +3,6 @@
 Times are Unix milliseconds. All strings may hold text from telemetry, so every output must escape them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Finds the time at which several series change their level."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Ranks causes by their share of the symptom, and without one by their strength. All sources end here."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Turns deployments and events, as Datadog's API returns them, into changes. Unknown fields count as missing."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

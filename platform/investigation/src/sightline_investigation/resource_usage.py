@@ -1,7 +1,5 @@
 """Finds instances whose CPU or memory usage rose."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

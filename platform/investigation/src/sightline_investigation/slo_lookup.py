@@ -1,7 +1,5 @@
 """Finds the SLO that a user has named."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Chooses the change that set a fault off: one on the failing path that took effect just when the fault began."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Builders of Kubernetes objects, and of the parts of a pod that meets the Pod Security Standard `restricted`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks manifests: parses them, applies all rules, and removes suppressed findings."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

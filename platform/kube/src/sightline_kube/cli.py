@@ -1,7 +1,5 @@
 """`sightline kube`. Each sub-command is a file in `commands/`."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.command_files import FileCommands

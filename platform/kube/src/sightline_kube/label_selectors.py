@@ -3,16 +3,13 @@
 https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_core.lookup_indexes import TermIndex
 from sightline_core.typed_values import items, mapping, words
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
     from sightline_kube.manifests import Manifest
 
 OPERATORS = frozenset({"In", "NotIn", "Exists", "DoesNotExist"})
@@ -59,10 +56,7 @@ class Labelled(Protocol):
         """Its labels."""
 
 
-PodT = TypeVar("PodT", bound=Labelled)
-
-
-class PodIndex(Generic[PodT]):
+class PodIndex[PodT: Labelled]:
     """Finds the pods of a selector without trying all. `namespaces` has the labels of each namespace."""
 
     def __init__(self, pods: Iterable[PodT], namespaces: Mapping[str, Mapping[str, str]] | None = None) -> None:

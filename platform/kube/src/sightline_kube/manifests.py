@@ -1,7 +1,6 @@
 """Kubernetes objects, with the place of each field in its file."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
@@ -10,8 +9,6 @@ from sightline_core.lookup_indexes import TermIndex
 from sightline_core.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located
 

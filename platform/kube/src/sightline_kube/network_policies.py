@@ -1,7 +1,5 @@
 """Builders of NetworkPolicies, and of the peers and ports in their rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from ipaddress import IPv4Network, IPv6Network, collapse_addresses, ip_network

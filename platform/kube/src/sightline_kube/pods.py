@@ -1,15 +1,12 @@
 """Pod templates of all kinds of workloads."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Bundle, Manifest
 

@@ -1,7 +1,5 @@
 """Kubernetes' quantities, such as `250m` and `1.5Gi`."""
 
-from __future__ import annotations
-
 import re
 
 _FACTORS = {

@@ -1,7 +1,5 @@
 """Parses Kubernetes objects from YAML and JSON, including lists and the output of `helm template`."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Finds what decides the number of a workload's pods."""
 
-from __future__ import annotations
-
 from sightline_kube.manifests import Bundle, Manifest
 
 _MINIMUMS = {"HorizontalPodAutoscaler": "minReplicas", "ScaledObject": "minReplicaCount"}

@@ -8,10 +8,9 @@ This suppresses all KUBE012 findings of the object. The reason is required, the 
 reported, so that old ones do not pile up.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -19,8 +18,6 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_kube.manifests import Bundle, Manifest
 
 PREFIX = "sightline/suppress-"

@@ -1,21 +1,16 @@
 """Access control: Host and Origin headers keep other web sites out, an API key keeps other machines out."""
 
-from __future__ import annotations
-
 import hmac
 import json
 from dataclasses import dataclass
 from http.cookies import CookieError, SimpleCookie
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
 from starlette.middleware.cors import CORSMiddleware
 from starlette.responses import Response
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from sightline_core.loopback import is_loopback
-
-if TYPE_CHECKING:
-    from starlette.types import ASGIApp, Receive, Scope, Send
 
 COOKIE = "sightline_key"
 OPEN_PATHS = frozenset({"/healthz"})

@@ -1,7 +1,5 @@
 """The routes of Datadog's API and of the console."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from starlette.routing import Route

@@ -1,8 +1,7 @@
 """The backend's ASGI applications, one per port: API and console, trace agent, OTLP."""
 
-from __future__ import annotations
-
 import sqlite3
+from collections.abc import Callable, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
@@ -10,7 +9,10 @@ import duckdb
 from starlette.applications import Starlette
 from starlette.exceptions import HTTPException
 from starlette.middleware import Middleware
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from sightline_local.access_control import AccessControl, AccessRules
 from sightline_local.api.faults import Faults
@@ -18,12 +20,6 @@ from sightline_local.api.rate_limits import RateLimits
 from sightline_local.api.responses import ApiError, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-    from starlette.types import ASGIApp, Receive, Scope, Send
-
     from sightline_local.backend import Backend
 
 

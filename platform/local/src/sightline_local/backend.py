@@ -1,14 +1,11 @@
 """The parts of a running backend that request handlers use."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_local.config.group_states import GroupStates
     from sightline_local.config.objects import Objects
     from sightline_local.evaluator.loop import Runs

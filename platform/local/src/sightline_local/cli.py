@@ -1,7 +1,5 @@
 """The `sightline local` commands."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """SLO corrections."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

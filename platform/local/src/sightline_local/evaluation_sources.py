@@ -1,7 +1,6 @@
 """Data sources for evaluating SLOs and monitors in request handlers."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache, partial
 from typing import TYPE_CHECKING
@@ -11,8 +10,6 @@ from sightline_local.corrections import find_corrections
 from sightline_local.search.event_source import EventsAndSpans
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_local.backend import Backend
 
 

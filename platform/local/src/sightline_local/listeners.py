@@ -1,10 +1,9 @@
 """Listening sockets and HTTP servers."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import socket
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 import uvicorn
@@ -13,8 +12,6 @@ from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from starlette.types import ASGIApp
 
 MAX_HEAD = 64 * 1024

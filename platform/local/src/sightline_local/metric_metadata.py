@@ -1,8 +1,7 @@
 """Types, units and descriptions of metrics, and the unit of a query. Units have Datadog's names."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import TYPE_CHECKING, Any
@@ -12,8 +11,6 @@ from sightline_datadog.query import tree
 from sightline_datadog.query.filter_tags import list_fixed_tags
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_local.backend import Backend
 
 KIND = "metric_metadata"

@@ -1,7 +1,5 @@
 """Start and stop the backend."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import signal

@@ -1,7 +1,5 @@
 """The statuses of many SLOs, for the console and the API."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -3,26 +3,22 @@
 Both return candidates, which include all matches. The caller still decides whether a candidate matches.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable
 from itertools import chain
-from typing import Generic, TypeVar
 
 from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.query import tree
 
-Item = TypeVar("Item")
 _KEY = re.compile(r"[@\w./-]+")
 _LITERAL = re.compile(r'"?([\w./:-]+)"?')
 """The characters that mean themselves in the filters of metrics and in the searches of logs."""
 _LAST_CHARACTER = "\U0010ffff"
 
 
-class TagIndex(Generic[Item]):
+class TagIndex[Item]:
     """Finds the items that a filter may match. A tag is indexed when a filter first uses it. Not thread-safe."""
 
     __slots__ = ("_positions", "_read_values", "_sorted_values", "items")
@@ -83,7 +79,7 @@ class TagIndex(Generic[Item]):
             self._positions[key].setdefault(value, []).append(position)
 
 
-class SelectorIndex(Generic[Item]):
+class SelectorIndex[Item]:
     """Finds the items, such as downtimes, that may apply to something with given tags."""
 
     def __init__(self, items: Iterable[Item], list_required: Callable[[Item], Collection[Hashable]]) -> None:

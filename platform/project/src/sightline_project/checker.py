@@ -1,7 +1,5 @@
 """Validates and tests everything that a project names, offline."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

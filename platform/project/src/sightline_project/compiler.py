@@ -1,7 +1,5 @@
 """Compiles all parts of an environment, and checks them together."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,21 +1,18 @@
 """Finds the widgets of the dashboards that `sightline init --discover` is about to write."""
 
-from __future__ import annotations
-
 import os
 import time
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_core.project.model import Project
 from sightline_core.quantities import count_of
 from sightline_dashboards._discovery.survey import Survey
 from sightline_project.scaffold import Service, find_folder, name_dashboard
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_core.console import Console
-    from sightline_core.project.model import Project
     from sightline_datadog.session import Session
 
 MAX_SERVICES = 25

@@ -1,7 +1,5 @@
 """Compares the environments of a project: each must watch its own traffic, under its own names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from itertools import combinations

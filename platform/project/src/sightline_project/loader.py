@@ -1,7 +1,5 @@
 """Loads the project of the working directory."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from sightline_core.diagnostics import Diagnostic

@@ -1,7 +1,5 @@
 """Compiles one part of a project to Datadog documents, and describes the result of checking it."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping, Sequence

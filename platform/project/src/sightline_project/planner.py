@@ -1,33 +1,27 @@
 """Builds the request to plan or push an environment."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.project import codes
+from sightline_core.project.model import Project
 from sightline_core.quantities import count_of
 from sightline_dashboards.plan_scope import find_conflicts, protect_others
-from sightline_datadog.documents import NATURAL, Kind
+from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.project_documents import describe_origin
-from sightline_datadog.push_request import PushRequest
+from sightline_datadog.push_request import Compare, PushRequest
 from sightline_datadog.sync.adoption import measures_same
 from sightline_datadog.sync.managed_objects import bare_title, title
+from sightline_datadog.sync.plan import Plan
+from sightline_datadog.sync.remote import RemoteObject
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Project
-    from sightline_datadog.documents import Document
-    from sightline_datadog.push_request import Compare
-    from sightline_datadog.sync.plan import Plan
-    from sightline_datadog.sync.remote import RemoteObject
     from sightline_project.compiler import CompiledEnvironment
 
 

@@ -1,7 +1,5 @@
 """Checks a spec of the platform by the command of its area."""
 
-from __future__ import annotations
-
 import datetime as dt
 import io
 import json

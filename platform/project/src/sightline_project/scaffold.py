@@ -1,7 +1,5 @@
 """The files of `sightline init`: their paths and texts. Each value is quoted for the language of its file."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Sequence

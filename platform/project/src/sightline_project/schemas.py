@@ -1,7 +1,5 @@
 """The kinds of files and results whose fields `sightline schema` and the manual's site list."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from importlib import import_module
 from pkgutil import resolve_name

@@ -1,7 +1,5 @@
 """The command group `sightline secops`."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.command_files import FileCommands

@@ -1,19 +1,14 @@
 """The connections of `start_kpis` to a database whose settings and transactions belong to the service."""
 
-from __future__ import annotations
-
 import sqlite3
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sqlalchemy import create_engine, event, inspect
+from sqlalchemy import Connection, Engine, create_engine, event, inspect
 from sqlalchemy.exc import OperationalError
 
 from sightline_service.database import Database
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection, Engine
 
 MAX_WAIT_S = 2
 _POLL_S = 0.01

@@ -1,19 +1,12 @@
 """The KPIs of a process that did not reach the database: those that wait in memory, and the number of lost ones."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
-from sightline_service._kpi_transactions import NotRecordedError
+from sightline_service._kpi_transactions import NotRecordedError, Row
 from sightline_telemetry import get_logger, shutdown
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sightline_service._kpi_transactions import Row
 
 MAX_WAITING = 10_000
 RETRY_S = 30.0

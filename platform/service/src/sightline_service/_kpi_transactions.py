@@ -1,24 +1,20 @@
 """Writes a KPI into a transaction of the caller, through SQLAlchemy or Django, without harming that transaction."""
 
-from __future__ import annotations
-
 import logging
 import re
 import secrets
 import sys
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import cache, lru_cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sqlalchemy import Connection, text
 
 from sightline_telemetry import get_logger, suppress_tracing
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    Row = Mapping[str, object]
-    Execute = Callable[..., None]
+type Row = Mapping[str, object]
+type Execute = Callable[..., None]
 
 # Longer than autovacuum holds a table to truncate it, shorter than PostgreSQL's default `deadlock_timeout`.
 LOCK_WAIT_MS = 500

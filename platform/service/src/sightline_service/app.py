@@ -1,24 +1,18 @@
 """Creates the Flask app of a service."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
-from flask import Flask
+from flask import Flask, Response
+from flask.typing import ResponseReturnValue
 
 from sightline_service import problems
 from sightline_service.body import IdConverter
 from sightline_service.problems import Problem
-from sightline_telemetry import configure_from_env
+from sightline_telemetry import Telemetry, configure_from_env
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from flask import Response
-    from flask.typing import ResponseReturnValue
-
     from sightline_service.settings import ServiceSettings
-    from sightline_telemetry import Telemetry
 
 MAX_BODY = 64 * 1024
 

@@ -1,16 +1,13 @@
 """Background threads of a service, started in its worker process and stopped at its exit."""
 
-from __future__ import annotations
-
 import atexit
 import threading
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_telemetry import _uwsgi, get_logger
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from flask import Flask
 
 RETRY_S = 1.0

@@ -1,7 +1,5 @@
 """Strict validation of request bodies and headers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,22 +1,17 @@
 """Handles each message once: its key is stored in the transaction of the changes that it causes."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
+from threading import Event
 from typing import TYPE_CHECKING
 
-from sqlalchemy import delete, insert, select
+from sqlalchemy import Connection, delete, insert, select
 from sqlalchemy.exc import OperationalError
 
 from sightline_core.renamed_arguments import renamed_arguments
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from threading import Event
-
-    from sqlalchemy import Connection
-
     from sightline_service.database import Database
     from sightline_service.tables import SharedTables
     from sightline_telemetry.broker import Broker, Message

@@ -1,13 +1,12 @@
 """The database of a service: SQLite or PostgreSQL."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sqlalchemy import create_engine, event, text
+from sqlalchemy import Connection, Engine, MetaData, create_engine, event, text
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeoutError
@@ -17,11 +16,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.state_folders import create_state_folder
 from sightline_service import forks
 from sightline_telemetry import _uwsgi, get_logger, suppress_tracing
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sqlalchemy import Connection, Engine, MetaData
 
 BUSY_TIMEOUT_MS = 10_000
 _SCHEMA_LOCK = 7_263_001  # an arbitrary ID of a PostgreSQL advisory lock

@@ -1,22 +1,18 @@
 """Fault injection: switches that are off by default and protected by a token."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import threading
 import time
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from flask import Blueprint, request
+from flask.typing import ResponseReturnValue
 
 from sightline_service import body
 from sightline_service.problems import Problem, invalid, not_found
 from sightline_telemetry import get_logger, record_fault
-
-if TYPE_CHECKING:
-    from flask.typing import ResponseReturnValue
 
 MAX_DELAY_MS = 60_000
 _log = get_logger(__name__)

@@ -4,8 +4,6 @@ SQLite's locks would be wrong in the child if a connection were open at the fork
 damages the file. So connections are closed before. Those to a server stay the parent's, and the child opens its own.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 from collections import Counter

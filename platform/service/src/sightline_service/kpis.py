@@ -4,38 +4,29 @@ PostgreSQL's transactions commit in any order, so the cursor could pass a row th
 therefore written with a negative ID, which needs no lock, and after its commit a relay moves it to the outbox's end.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sqlalchemy import MetaData, delete, func, insert, inspect, literal, or_, select, text, update
+from sqlalchemy import Connection, MetaData, delete, func, insert, inspect, literal, or_, select, text, update
 from sqlalchemy.exc import SQLAlchemyError
 
 from sightline_core.renamed_arguments import renamed_arguments
 from sightline_service._guest_database import MAX_WAIT_S, GuestDatabase
 from sightline_service._kpi_backlog import Backlog, describe
-from sightline_service._kpi_transactions import NotRecordedError, Writer, after_django_commits, pending_id
+from sightline_service._kpi_transactions import NotRecordedError, Row, Writer, after_django_commits, pending_id
 from sightline_service.database import _SCHEMA_LOCK, Database
 from sightline_service.tables import SharedTables
-from sightline_telemetry import UndeclaredSignalError, get_logger
+from sightline_telemetry import Kpi, UndeclaredSignalError, get_logger
 from sightline_telemetry._otlp_variables import prefers_deltas
 from sightline_telemetry.kpi import _DISCARDS, _MIN_BUSY_ROWS, _SENDS, KpiRow, Series
 from sightline_telemetry.metric_registry import MAX_KPI_NAME
 from sightline_telemetry.process_names import is_gone
 from sightline_telemetry.telemetry import active
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from sqlalchemy import Connection
-
-    from sightline_service._kpi_transactions import Row
-    from sightline_telemetry import Kpi
 
 RETENTION_S = 7 * 86400
 _ORDER_LOCK = 7_263_002  # the advisory lock for positive IDs; writers of earlier releases hold it until they commit

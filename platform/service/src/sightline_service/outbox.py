@@ -1,22 +1,17 @@
 """Transactional outbox: messages are written in the transaction of their event and published after it."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping
+from threading import Event
 from typing import TYPE_CHECKING
 
 from redis.exceptions import RedisError
-from sqlalchemy import delete, insert, select
+from sqlalchemy import Connection, delete, insert, select
 
 from sightline_core.renamed_arguments import renamed_arguments
 from sightline_telemetry import get_logger, inject
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from threading import Event
-
-    from sqlalchemy import Connection
-
     from sightline_service.database import Database
     from sightline_service.tables import SharedTables
     from sightline_telemetry.broker import Broker

@@ -1,21 +1,15 @@
 """Error responses as `application/problem+json` (RFC 9457)."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
-from flask import Response
+from flask import Flask, Response
+from flask.typing import ResponseReturnValue
 from gunicorn.http.errors import ParseException
 from werkzeug.exceptions import HTTPException
 
 from sightline_telemetry import HttpClientError, get_logger, record_error
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
 
 MEDIA_TYPE = "application/problem+json"
 _RETRY_SOON = {"Retry-After": "1"}

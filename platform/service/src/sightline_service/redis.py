@@ -1,7 +1,5 @@
 """`python -m sightline_service.redis --data DIR --socket PATH` runs Redis on a Unix socket."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -1,7 +1,5 @@
 """The connection to Redis."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import redis

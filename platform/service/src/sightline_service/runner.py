@@ -1,10 +1,9 @@
 """Runs a service under gunicorn: one worker with several threads."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys
+from collections.abc import Callable
 from importlib import import_module
 from importlib.machinery import PathFinder
 from importlib.util import find_spec
@@ -18,8 +17,6 @@ from sightline_core.state_folders import create_state_folder
 from sightline_service.settings import ServiceSettings, from_env
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from flask import Flask
 
 
@@ -69,7 +66,7 @@ def _find_module(package: str) -> str:
         spec = find_spec(package)
         if spec is not None and spec.submodule_search_locations is not None:
             spec = PathFinder.find_spec(f"{package}.app", spec.submodule_search_locations)
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         spec = None
     if spec is None:
         raise SightlineError(

@@ -1,7 +1,5 @@
 """The secret key of a service: the configured one, or a random one that is kept with its data."""
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import hmac

@@ -1,7 +1,5 @@
 """The settings of a service, read from SIGHTLINE_* variables."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping

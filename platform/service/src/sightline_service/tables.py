@@ -1,7 +1,5 @@
 """The outbox and KPI tables that services share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy import BigInteger, Column, Float, Integer, MetaData, String, Table, Text

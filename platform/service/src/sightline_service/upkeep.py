@@ -1,7 +1,5 @@
 """The background tasks of every service with a database."""
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING
 

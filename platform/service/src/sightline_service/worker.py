@@ -4,8 +4,6 @@ gunicorn reads a request with a blocking socket and no time limit, so that a few
 A proxy would prevent this; the services have none.
 """
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import time

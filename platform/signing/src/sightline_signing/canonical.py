@@ -1,7 +1,5 @@
 """Canonical JSON (RFC 8785): equal values have the same text."""
 
-from __future__ import annotations
-
 import json
 import math
 from typing import Any

@@ -1,7 +1,5 @@
 """The command groups `sightline sign`, `verify`, `slsa`, `sbom` and `signing`."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.command_files import FileCommands

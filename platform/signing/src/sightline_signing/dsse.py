@@ -3,11 +3,10 @@
 https://github.com/secure-systems-lab/dsse/blob/master/protocol.md and `envelope.md`.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +14,6 @@ from sightline_core.errors import SightlineError
 from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_signing.signer import Signer, Verifier
 
 

@@ -1,7 +1,5 @@
 """Writes and hashes files, with errors that name the file."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

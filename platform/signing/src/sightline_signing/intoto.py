@@ -3,9 +3,8 @@
 https://github.com/in-toto/attestation/blob/main/spec/v1/statement.md
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -13,8 +12,6 @@ from sightline_signing import dsse
 from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_signing.signer import Signer, Verifier
 
 PAYLOAD_TYPE = "application/vnd.in-toto+json"

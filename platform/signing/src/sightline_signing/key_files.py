@@ -1,10 +1,9 @@
 """Keys in PEM files: ECDSA over P-256, and Ed25519. They need the extra `vault`."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 from enum import StrEnum
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.atomic_files import write_bytes
@@ -13,12 +12,10 @@ from sightline_core.files import read_bytes
 from sightline_core.installation import require_extra
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
-    Private = ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
-    Public = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey
+type Private = ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
+type Public = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey
 
 PRIVATE_MODE = 0o600
 

@@ -1,7 +1,5 @@
 """The predicate types of in-toto statements, and their short names in policies and on the command line."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.spec import ParseError

@@ -1,7 +1,5 @@
 """Interfaces for signing and verifying, with keys in files, a KMS or Vault."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 

@@ -1,7 +1,5 @@
 """Reads JSON of any shape, and the statements in bundles and envelopes. No signature is verified."""
 
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 from typing import Any

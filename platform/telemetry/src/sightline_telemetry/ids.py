@@ -18,7 +18,7 @@ class SpanIds:
     span_id: str
 
     @classmethod
-    def of(cls, trace_id: int, span_id: int) -> "SpanIds | None":
+    def of(cls, trace_id: int, span_id: int) -> SpanIds | None:
         """Return the IDs of two integers; None if either is 0, which is invalid."""
         if not trace_id or not span_id:
             return None

@@ -46,7 +46,7 @@ class Series:
     attributes: tuple[tuple[str, str], ...]
 
     @classmethod
-    def of(cls, name: str, attributes: Mapping[str, str]) -> "Series":
+    def of(cls, name: str, attributes: Mapping[str, str]) -> Series:
         """Return the series of a name and its attributes."""
         return cls(name, tuple(sorted(attributes.items())))
 

@@ -28,8 +28,8 @@ FindIds = Callable[[], SpanIds | None]
 Clock = Callable[[], float]
 
 _SERVER_LOGGERS = ("uvicorn", "gunicorn.error", "django.server", "rq.")
-_handler: "JsonLogHandler | None" = None
-_plain: "tuple[dict[str, Any], EventFormatter, LineWriter] | None" = None
+_handler: JsonLogHandler | None = None
+_plain: tuple[dict[str, Any], EventFormatter, LineWriter] | None = None
 
 _encoder = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, default=str, allow_nan=False)
 
@@ -293,7 +293,7 @@ def dumps(value: Any) -> str:
     """Return `value` as one line of JSON; values that JSON does not support become strings, so it never raises."""
     try:
         return _encoder.encode(value)
-    except (ValueError, TypeError, RecursionError):  # NaN, a key that is not a string, a cycle
+    except ValueError, TypeError, RecursionError:  # NaN, a key that is not a string, a cycle
         return _encoder.encode(_make_encodable(value, 8))
 
 

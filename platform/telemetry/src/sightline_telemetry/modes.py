@@ -36,7 +36,7 @@ def create_tracing_and_meter(settings: Settings) -> tuple[Tracing, Meter]:
     return NoTracing(), NoMeter()
 
 
-def create_kpi_transport(settings: Settings) -> "Transport":
+def create_kpi_transport(settings: Settings) -> Transport:
     """Return the transport of KPIs."""
     if settings.mode == "otel":
         from sightline_telemetry.kpi_otlp import OtlpKpiTransport

@@ -89,7 +89,7 @@ class Reporter:
         self._access_log = AccessLog()
         self._log = get_logger(_LOGGER)
 
-    def report(self, request: "Request", seconds: float, *, access_log: bool) -> None:
+    def report(self, request: Request, seconds: float, *, access_log: bool) -> None:
         """Record the metrics of a request and log it."""
         route = request.route or signals.UNMATCHED
         status = _GATEWAY_TIMEOUT if request.timed_out else request.status

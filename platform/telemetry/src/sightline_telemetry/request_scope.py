@@ -25,7 +25,7 @@ class Scope:
 
     traffic: TrafficKind = "customer"
     ids: SpanIds | None = None
-    entry: "SpanHandle | None" = None
+    entry: SpanHandle | None = None
     route: str = ""
     traced: bool = True
     faults: list[str] = field(default_factory=list)

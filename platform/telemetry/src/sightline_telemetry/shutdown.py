@@ -151,7 +151,7 @@ def run_limited(work: Callable[[], object], timeout_s: float = MAX_DELAY_S) -> b
     worker = threading.Thread(target=work, name="telemetry-exit", daemon=True)
     try:
         worker.start()
-    except RuntimeError:  # Python 3.12 starts no thread in an exit handler
+    except RuntimeError:  # the process has reached its limit of threads
         work()
     else:
         worker.join(timeout_s)

@@ -37,7 +37,7 @@ CARRIER_TOKEN_S = 7 * 24 * 3600
 class ChildSettings:
     """Settings that call `inherit` when they are unpickled, which happens at the start of a child."""
 
-    def __init__(self, inherit: "Callable[[Settings], ChildSettings]", settings: Settings) -> None:
+    def __init__(self, inherit: Callable[[Settings], ChildSettings], settings: Settings) -> None:
         self._inherit = inherit
         self._settings = settings
 
@@ -72,7 +72,7 @@ class Telemetry:
         self._relays: list[KpiRelay] = []
         self._stopped = threading.Lock()
 
-    def instrument_flask(self, app: "Flask", *, access_log: bool | None = None) -> None:
+    def instrument_flask(self, app: Flask, *, access_log: bool | None = None) -> None:
         """Trace, measure and log every request of `app`. Call it right after creating the app."""
         web.instrument_flask(app, self.reporter, access_log=_wants_access_log(given=access_log))
 
@@ -100,11 +100,11 @@ class Telemetry:
         """Return the kind of traffic of a carrier."""
         return traffic_tokens.verify(carrier.get(traffic_tokens.HEADER), self.settings.traffic_key, time.time())
 
-    def instrument_engine(self, engine: "Engine") -> None:
+    def instrument_engine(self, engine: Engine) -> None:
         """Trace every statement of `engine`."""
         self.tracing.instrument_engine(engine)
 
-    def kpi_relay(self, store: "KpiStore") -> "KpiRelay":
+    def kpi_relay(self, store: KpiStore) -> KpiRelay:
         """Return the KPI relay of an outbox, not started yet; `shutdown` stops it."""
         from sightline_telemetry.kpi import KpiRelay
 

@@ -83,7 +83,7 @@ class Tracing(Protocol):
         """Read the context of W3C or Datadog headers with lower-case names."""
         ...
 
-    def instrument_flask(self, app: "Flask") -> None:
+    def instrument_flask(self, app: Flask) -> None:
         """Trace every request of `app` except health checks."""
         ...
 
@@ -115,7 +115,7 @@ class Tracing(Protocol):
         """Trace the tasks that are published and run."""
         ...
 
-    def instrument_engine(self, engine: "Engine") -> None:
+    def instrument_engine(self, engine: Engine) -> None:
         """Trace every statement of `engine`."""
         ...
 

@@ -30,7 +30,7 @@ class RequestMiddleware:
         self._access_log = access_log
         self._route = route
 
-    def __call__(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Any:
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Any:
         """Serve a request."""
         outer = current_request()
         if outer is not None and (outer.is_asgi or environ.get(ENVIRON_KEY) is outer):
@@ -73,7 +73,7 @@ class RequestMiddleware:
             finish()
             raise
 
-    def _call_in_span(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Iterable[bytes]:
+    def _call_in_span(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         request = environ[ENVIRON_KEY]
         request.adopt(self._reporter.tracing.current())
         request.owns_span = True

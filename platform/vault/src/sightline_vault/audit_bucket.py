@@ -1,7 +1,5 @@
 """Audit records in S3, and the key of their hashes, which all servers of a cluster share there."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import secrets

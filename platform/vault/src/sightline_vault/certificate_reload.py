@@ -5,13 +5,13 @@ missed while this process is down. Vault keeps its connections on a reload
 (<https://developer.hashicorp.com/vault/docs/configuration/listener/tcp#tls_cert_file>).
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import enum
 import json
 import ssl
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from cryptography import x509
@@ -23,9 +23,6 @@ from sightline_core.outputs.times import format_time
 from sightline_vault.observability import metric_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
     from sightline_vault.dogstatsd import Dogstatsd
 
 
@@ -83,7 +80,7 @@ def read_served(host: str, port: int, timeout_s: float = 3.0) -> CertificateStat
     """Return the certificate of a listener, None if it does not respond. The certificate is not verified."""
     try:
         leaf = x509.load_pem_x509_certificate(ssl.get_server_certificate((host, port), timeout=timeout_s).encode())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return CertificateStatus(leaf.fingerprint(hashes.SHA256()).hex(), leaf.not_valid_after_utc)
 

@@ -4,8 +4,6 @@
 repeated delay; `lost` counts the datagrams that could not be sent.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import threading
@@ -95,7 +93,7 @@ class Dogstatsd:
     def _look_up(self, host: str, port: int) -> None:
         try:
             candidates = socket.getaddrinfo(host, port, type=socket.SOCK_DGRAM)
-        except (OSError, UnicodeError):
+        except OSError, UnicodeError:
             return
         family, *_, address = min(candidates, key=lambda candidate: candidate[0] != socket.AF_INET)
         self._peer = family, address

@@ -1,7 +1,5 @@
 """Renders the configuration of a cluster for servers on one machine, for tests."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path

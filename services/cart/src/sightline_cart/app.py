@@ -1,10 +1,10 @@
 """The routes of the cart service."""
 
-from __future__ import annotations
-
 import json
 import os
-from typing import TYPE_CHECKING
+
+from flask import Flask
+from flask.typing import ResponseReturnValue
 
 from sightline_cart.store import MAX_QUANTITY, SHARED_TABLES, Line, Store
 from sightline_service import body, redis_client, upkeep
@@ -16,11 +16,6 @@ from sightline_service.faults import Faults
 from sightline_service.problems import invalid, unavailable
 from sightline_service.settings import ServiceSettings, number
 from sightline_telemetry import get_logger
-
-if TYPE_CHECKING:
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
-
 
 STREAM = "orders.placed"
 RENAMED_FIELD = "renamed_field"

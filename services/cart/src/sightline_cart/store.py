@@ -1,15 +1,15 @@
 """The tables of carts and their items."""
 
-from __future__ import annotations
-
 import secrets
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sqlalchemy import (
     BigInteger,
     Column,
+    ColumnElement,
+    Connection,
     Float,
     ForeignKey,
     Integer,
@@ -22,17 +22,11 @@ from sqlalchemy import (
     update,
 )
 
+from sightline_service.database import Database
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.problems import Problem, not_found
 from sightline_service.tables import SharedTables
 from sightline_telemetry import current_traffic
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sqlalchemy import ColumnElement, Connection
-
-    from sightline_service.database import Database
 
 METADATA = MetaData()
 SHARED_TABLES = SharedTables(METADATA)

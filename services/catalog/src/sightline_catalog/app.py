@@ -1,10 +1,9 @@
 """The routes of the catalog service."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
-from flask import request
+from flask import Flask, request
+from flask.typing import ResponseReturnValue
 
 from sightline_catalog.store import Store
 from sightline_service.app import make_app
@@ -15,9 +14,6 @@ from sightline_service.problems import invalid, not_found
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
-
     from sightline_service.settings import ServiceSettings
 
 SLOW_QUERY = "slow_query"

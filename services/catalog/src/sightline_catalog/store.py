@@ -1,7 +1,5 @@
 """The products of the shop, and their table."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 

@@ -1,9 +1,11 @@
 """The fulfilment worker: ships each placed order once."""
 
-from __future__ import annotations
-
 import math
 from typing import TYPE_CHECKING
+
+from flask import Flask
+from flask.typing import ResponseReturnValue
+from sqlalchemy import Connection
 
 from sightline_fulfilment.store import SHARED_TABLES, Store
 from sightline_service import redis_client, upkeep
@@ -14,14 +16,10 @@ from sightline_service.database import OUTAGES, Database
 from sightline_service.faults import Faults
 from sightline_service.problems import not_found
 from sightline_telemetry import get_logger, record_error, span
+from sightline_telemetry.broker import Message
 
 if TYPE_CHECKING:
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
-    from sqlalchemy import Connection
-
     from sightline_service.settings import ServiceSettings
-    from sightline_telemetry.broker import Message
 
 STREAM = "orders.placed"
 DROPPED = "dropped_message"

@@ -1,19 +1,12 @@
 """The table of shipments, one per order."""
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
 
-from sqlalchemy import Column, Float, MetaData, String, Table, Text, insert, select
+from sqlalchemy import Column, Connection, Float, MetaData, String, Table, Text, insert, select
 
+from sightline_service.database import Database
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.tables import SharedTables
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection
-
-    from sightline_service.database import Database
 
 METADATA = MetaData()
 SHARED_TABLES = SharedTables(METADATA)

@@ -1,10 +1,11 @@
 """The routes of the orders service."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict
 from typing import TYPE_CHECKING
+
+from flask import Flask
+from flask.typing import ResponseReturnValue
 
 from sightline_orders import queue_age, settlement
 from sightline_orders.checkout import Checkout
@@ -20,9 +21,6 @@ from sightline_service.outbox import OutboxRelay
 from sightline_service.problems import Problem, not_found
 
 if TYPE_CHECKING:
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
-
     from sightline_service.settings import ServiceSettings
 
 MAX_TOTAL = 10**15

@@ -1,18 +1,14 @@
 """Checkout: read the cart, claim the idempotency key, pay, decide the order. Each step is idempotent."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from sightline_orders.store import FAILED, PENDING, Line, Order, OrderRequest, Store
 from sightline_service.problems import Problem, invalid, unavailable
-from sightline_telemetry import get_logger, set_attribute
+from sightline_telemetry import HttpClient, get_logger, set_attribute
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_orders.payments_client import PaymentResult, Payments
-    from sightline_telemetry import HttpClient
 
 CART_TIMEOUT_S = 2.0
 _log = get_logger(__name__)

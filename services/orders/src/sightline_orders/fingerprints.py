@@ -3,20 +3,17 @@
 Card numbers are not stored, and a plain hash of one can be reversed by trying all numbers: hence a secret key.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy import bindparam, select, update
 
 from sightline_orders.store import ORDER
+from sightline_service.database import Database
 from sightline_service.secret_key import load_secret_key, sign
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_service.database import Database
     from sightline_service.settings import ServiceSettings
 
 BATCH_SIZE = 1000

@@ -1,15 +1,12 @@
 """Client of the payments service."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 
-from sightline_telemetry import HttpClientError, get_logger
+from sightline_telemetry import HttpClient, HttpClientError, Response, get_logger
 
 if TYPE_CHECKING:
     from sightline_orders.store import Order
-    from sightline_telemetry import HttpClient, Response
 
 PAY_TIMEOUT_S = 4.0
 CANCEL_TIMEOUT_S = 1.5

@@ -1,7 +1,5 @@
 """How long the oldest order has waited for fulfilment. Measured here, because a dead consumer reports nothing."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Mapping

@@ -1,17 +1,15 @@
 """Settles orders left pending: the process died after the charge, or the payments service did not respond."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 
 from sightline_orders.checkout import decide_order
+from sightline_orders.store import Order, Store
 from sightline_service.problems import Problem
 from sightline_telemetry import extract, get_logger, request_scope, span, traffic_of
 
 if TYPE_CHECKING:
     from sightline_orders.payments_client import Payments
-    from sightline_orders.store import Order, Store
 
 EVERY_S = 2.0
 _log = get_logger(__name__)

@@ -1,16 +1,15 @@
 """Stores orders. An order is decided once, in one transaction with its message and KPIs."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import time
+from collections.abc import Callable
 from dataclasses import asdict, dataclass, fields, replace
-from typing import TYPE_CHECKING
 
 from sqlalchemy import (
     BigInteger,
     Column,
+    Connection,
     Float,
     ForeignKey,
     Integer,
@@ -24,17 +23,11 @@ from sqlalchemy import (
 )
 
 from sightline_service import outbox
+from sightline_service.database import Database
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.problems import Problem
 from sightline_service.tables import SharedTables
 from sightline_telemetry import inject
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sqlalchemy import Connection
-
-    from sightline_service.database import Database
 
 STREAM = "orders.placed"
 CLAIM_S = 12.0

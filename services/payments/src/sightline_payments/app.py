@@ -1,10 +1,11 @@
 """The routes of the payments service. The number of a test card determines whether the bank declines."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
+
+from flask import Flask
+from flask.typing import ResponseReturnValue
 
 from sightline_payments.store import CANCELLED, Payment, Store
 from sightline_service import body, upkeep
@@ -17,9 +18,6 @@ from sightline_telemetry import get_logger, set_attribute, span
 from sightline_telemetry.signals import CURRENCIES
 
 if TYPE_CHECKING:
-    from flask import Flask
-    from flask.typing import ResponseReturnValue
-
     from sightline_service.settings import ServiceSettings
 
 FAILING, SLOW = "failing_payment", "slow_payment"

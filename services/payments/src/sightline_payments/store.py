@@ -1,21 +1,14 @@
 """The table of payments: one row per key, never changed."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING
 
-from sqlalchemy import BigInteger, Column, Float, MetaData, String, Table, insert, select
+from sqlalchemy import BigInteger, Column, Connection, Float, MetaData, String, Table, insert, select
 
+from sightline_service.database import Database
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.tables import SharedTables
 from sightline_telemetry.signals import failure_class
-
-if TYPE_CHECKING:
-    from sqlalchemy import Connection
-
-    from sightline_service.database import Database
 
 METADATA = MetaData()
 SHARED_TABLES = SharedTables(METADATA)

@@ -1,7 +1,5 @@
 """The account page: the latest orders of a browser, whose IDs are in a cookie, and the forms to sign in and out."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for

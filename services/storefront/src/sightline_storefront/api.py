@@ -1,17 +1,14 @@
 """The JSON API of the storefront."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, request
+from flask.typing import ResponseReturnValue
 
 from sightline_service import body
 from sightline_service.problems import invalid
 
 if TYPE_CHECKING:
-    from flask.typing import ResponseReturnValue
-
     from sightline_storefront.service_client import Shop
 
 MAX_QUERY_LENGTH = 100

@@ -1,25 +1,18 @@
 """The storefront's app: HTML pages and a JSON API."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
 
-from flask import Response, request
+from flask import Flask, Response, request
 
 from sightline_service.app import make_app
 from sightline_service.faults import Faults
+from sightline_service.problems import Problem
 from sightline_service.secret_key import load_secret_key
 from sightline_service.settings import ServiceSettings, number
 from sightline_storefront import account, api, pages
 from sightline_storefront.csrf import Forms
 from sightline_storefront.service_client import CATALOG_CANARY, Shop
 from sightline_storefront.sign_in import SignIn, load_accounts
-
-if TYPE_CHECKING:
-    from flask import Flask
-
-    from sightline_service.problems import Problem
 
 _HEADERS = {
     "Content-Security-Policy": (

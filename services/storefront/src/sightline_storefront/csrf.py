@@ -1,7 +1,5 @@
 """CSRF protection: a random cookie, whose signature is a field of each form. Also the cookie with the cart's ID."""
 
-from __future__ import annotations
-
 import hmac
 import secrets
 

@@ -1,13 +1,12 @@
 """The HTML pages, which need no JavaScript."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from sightline_service.problems import Problem
 from sightline_storefront.account import remember_order
@@ -16,8 +15,6 @@ from sightline_storefront.purchase import add_item, find_cart, find_open_cart, p
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
-    from flask.typing import ResponseReturnValue
-
     from sightline_storefront.service_client import Shop
 
 _log = get_logger(__name__)

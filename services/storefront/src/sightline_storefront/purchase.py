@@ -1,7 +1,5 @@
 """Fills and pays a cart for a customer who clicks twice, or uses several tabs."""
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING, Any
 

@@ -1,17 +1,15 @@
 """Client of the services behind the storefront."""
 
-from __future__ import annotations
-
 import itertools
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
 from sightline_service.problems import Problem
+from sightline_telemetry import HttpClient, Response
 
 if TYPE_CHECKING:
     from sightline_service.faults import Faults
     from sightline_service.settings import ServiceSettings
-    from sightline_telemetry import HttpClient, Response
 
 ORDER_TIMEOUT_S = 8.0
 CATALOG_CANARY = "catalog_canary"

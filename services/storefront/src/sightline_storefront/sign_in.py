@@ -3,8 +3,6 @@
 Names and password hashes come from `SIGHTLINE_ACCOUNTS`. There are no accounts by default.
 """
 
-from __future__ import annotations
-
 import hmac
 import ipaddress
 import re

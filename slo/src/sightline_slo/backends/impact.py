@@ -1,7 +1,5 @@
 """What users suffer while an SLO burns its budget: the first thing that a page says, in every backend."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.durations import format_duration

@@ -1,7 +1,5 @@
 """`--backend openslo`: an OpenSLO v1 document per SLO, with its queries for Prometheus, else for Datadog."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -1,8 +1,7 @@
 """The output formats that `--backend` selects, and functions that they share."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from importlib import import_module
 from typing import TYPE_CHECKING
@@ -11,8 +10,6 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import log
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
     from sightline_slo.model import Backend, Slo, Spec, TrafficAlert
 
 

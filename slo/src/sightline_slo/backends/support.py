@@ -1,7 +1,5 @@
 """Whether a backend supports an SLO exactly, in an equivalent form, or not at all."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum

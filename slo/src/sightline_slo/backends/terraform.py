@@ -1,7 +1,5 @@
 """`--backend terraform`: one JSON file with resources of Terraform's Datadog provider."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

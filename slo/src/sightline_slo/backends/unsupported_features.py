@@ -1,7 +1,5 @@
 """Findings about what backends and output formats do not support of an SLO, or only in an equivalent form."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from sightline_core.codes import Code

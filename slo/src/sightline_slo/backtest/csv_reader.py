@@ -1,7 +1,5 @@
 """Reads CSV files as programs and spreadsheets write them."""
 
-from __future__ import annotations
-
 import csv
 import datetime as dt
 import itertools

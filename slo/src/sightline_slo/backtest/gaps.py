@@ -1,16 +1,10 @@
 """Finds where a history may lack data. An answer without points looks the same as a time without events."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_slo.evaluate.engine import intervals
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_slo.evaluate.history import History
+from sightline_slo.evaluate.history import History
 
 MAX_QUIET_S = 1800
 """A shorter gap is not reported: the metrics of cloud providers are normally 15 minutes late."""

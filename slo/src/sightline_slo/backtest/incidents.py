@@ -1,7 +1,5 @@
 """Known incidents, which the pages of a backtest are compared with."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

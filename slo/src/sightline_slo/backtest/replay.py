@@ -1,8 +1,7 @@
 """Replays a history: when alerts triggered, how much budget was used by then, and which incidents they detected."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
 from typing import TYPE_CHECKING
@@ -12,13 +11,11 @@ import numpy as np
 from sightline_core.lookup_indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
+from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend, Maintenance, Severity, Slo, TimeSlice
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_slo.backtest.incidents import Incident
-    from sightline_slo.evaluate.history import History
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +146,7 @@ def _compare(result: Replay, incidents: Sequence[Incident], grace_s: int) -> Rep
     inside = [incident for incident in incidents if incident.end >= result.start and incident.start < result.end]
     episodes = RangeIndex(result.episodes, lambda episode: (episode.start, episode.end or math.inf))
     during = [episodes.find_overlapping(incident.start, incident.end + grace_s) for incident in inside]
-    detections = tuple(map(_detection, inside, during))
+    detections = tuple(map(_detection, inside, during, strict=True))
     pages = result.of(Severity.PAGE)
     true_pages = set(pages).intersection(chain.from_iterable(during))
     return replace(

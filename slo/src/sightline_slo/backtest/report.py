@@ -1,7 +1,6 @@
 """The output of a backtest: a table, JSON, and the differences between two versions of the specs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from statistics import median
 from typing import TYPE_CHECKING, Any
 
@@ -11,8 +10,6 @@ from sightline_core.outputs.times import abbreviate_elapsed, format_time
 from sightline_slo.model import Severity
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_slo.backtest.replay import Episode, Replay
 
 

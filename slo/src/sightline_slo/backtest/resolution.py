@@ -4,23 +4,16 @@ If all events of such a row were put in its first minute, short windows would be
 would page again and again.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.durations import format_duration
 from sightline_slo.evaluate.engine import intervals
+from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend, Slo, TimeSlice
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from numpy.typing import NDArray
-
-    from sightline_slo.evaluate.history import History
 
 _JITTER_S = 15
 """Intervals that differ by less count as equal."""

@@ -1,8 +1,6 @@
 """One look at a release: reads the SLOs of its service, judges each, and adds the evidence."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
@@ -10,14 +8,10 @@ from sightline_core.quantities import join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.names import normalize_tag_value
 from sightline_slo.canary.evidence import add_evidence
+from sightline_slo.canary.indicators import Indicator
 from sightline_slo.canary.model import HOUR_S, Question, Report
 from sightline_slo.canary.release import read_release
 from sightline_slo.canary.verdict import decide, make_undecided
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_slo.canary.indicators import Indicator
 
 MAX_AGE_S = 23 * HOUR_S
 """Of a rollout, so that it and the hour before it have a point for each minute."""

@@ -1,16 +1,11 @@
 """What is usual for the stable version: its share of bad events, and how many come together."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from statistics import median
-from typing import TYPE_CHECKING
 
 from sightline_slo.canary.model import Counts, add_counts
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 ASSUMED_BURST = 3.0
 """The size of a burst while the stable version has shown none."""

@@ -1,19 +1,13 @@
 """The signal `4xx`: whether the new version rejects far more requests, which an SLO rightly does not count as bad."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from sightline_slo.canary import sequential
 from sightline_slo.canary.comparison import compare
 from sightline_slo.canary.judge import count_alike, count_recent_excess, is_worse
 from sightline_slo.canary.model import CLIENT_ERRORS, Counts, Events, Signal, Verdict
 from sightline_slo.canary.outliers import MIN_EXCESS, stands_out
+from sightline_slo.canary.rollout import Rollout
 from sightline_slo.canary.routes import find_broken_route, list_unseen_routes
 from sightline_slo.canary.text import format_counts, name_route
-
-if TYPE_CHECKING:
-    from sightline_slo.canary.rollout import Rollout
 
 _TOLERANCE = 0.05
 """It grows by the stable version's share, so that the share must also double."""

@@ -1,22 +1,19 @@
 """Chooses what the new version is compared with: the healthy instances of one version, on the same routes."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
+from sightline_slo.canary.baseline import Baseline
 from sightline_slo.canary.judge import find_baseline
 from sightline_slo.canary.model import HOUR_S, Counts, Endpoint, Events, Versions, add_between, add_by_key
 from sightline_slo.canary.outliers import find_sick_instances, find_spread, find_z_score
 from sightline_slo.canary.pairing import Stratum, pair_minutes
+from sightline_slo.canary.sequential import Minute
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_slo.canary.baseline import Baseline
     from sightline_slo.canary.rollout import Rollout
-    from sightline_slo.canary.sequential import Minute
 
 _OTHER_MIX_Z_SCORE = 2.5
 

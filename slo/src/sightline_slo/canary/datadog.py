@@ -1,9 +1,8 @@
 """The SLOs that Datadog or the local backend has, and their events by version."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
@@ -40,8 +39,6 @@ from sightline_slo.canary.model import HOUR_S, NO_VERSION, Process, Question, Tr
 from sightline_slo.status.model import SloStatus, State, find_env, tag_value
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Transport
 
 LATE_S = 60

@@ -1,7 +1,5 @@
 """Tells another spelling of an environment's name from the name of another environment."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,8 +1,7 @@
 """Reads what helps to understand a verdict, and does not change it: an example trace, and the mean duration."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -10,13 +9,10 @@ from sightline_core.errors import SightlineError
 from sightline_slo.canary.indicators import Range, UnsplittableError
 from sightline_slo.canary.model import HOUR_S, Events, Question, Report, Verdict
 from sightline_slo.canary.reading import read_events
-from sightline_slo.canary.rollout import name_version
+from sightline_slo.canary.rollout import Rollout, name_version
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_slo.canary.release import Measured, Release
-    from sightline_slo.canary.rollout import Rollout
 
 _MUCH_LONGER = 2
 _MIN_LONGER_S = 0.01

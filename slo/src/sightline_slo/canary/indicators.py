@@ -1,7 +1,5 @@
 """An SLO as sums of counters, and what the canary needs from the source that has them."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol

@@ -4,8 +4,7 @@ If both versions are equally good, the new one's share of each minute's failures
 an outage that hits both. One test bets against that, and a second bets that the difference is within the tolerance.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -18,8 +17,6 @@ from sightline_slo.canary.pairing import Stratum, list_minutes, pair_minutes
 from sightline_slo.canary.sequential import Minute
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_slo.canary.rollout import Rollout
 
 USUAL_SHARE = 1 / 9

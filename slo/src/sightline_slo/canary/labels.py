@@ -1,17 +1,12 @@
 """What the labels of a series in Prometheus say: its version, route, status, instance and environment."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping, Sequence
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import join_names
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    Labels = Mapping[str, str]
+type Labels = Mapping[str, str]
 
 VERSION_LABELS = ("service_version", "service.version", "version", "app_kubernetes_io_version")
 POD_LABELS = ("pod", "pod_name", "kubernetes_pod_name", "k8s_pod_name", "k8s.pod.name")

@@ -3,19 +3,14 @@
 The contract is that of `analysis/analysis.go` and `metricproviders/webmetric` in Argo Rollouts 1.9.1.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from sightline_kube.builders import CONTAINER_SECURITY, Json, build_object, build_pod_security
 from sightline_kube.network_policies import build_network_policy, build_pod_peer, build_ports
 from sightline_slo.canary.model import MINUTE_S, Verdict
 from sightline_slo.canary.server import HEALTH_PATH, OPTIONAL_ARGUMENTS, VERDICT_PATH, count_looks
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 NAME = "sightline-canary"
 PORT = 4292

@@ -1,7 +1,5 @@
 """The question of a canary analysis, what it reads, and its report, which is also the JSON."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,8 +1,7 @@
 """Quick checks of whether some events differ from others. They choose what to compare, or make a pass wait."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
@@ -10,8 +9,6 @@ from sightline_slo.canary.model import HOUR_S, Counts, Events, Group, Points, ad
 from sightline_slo.canary.pairing import list_minutes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_slo.canary.rollout import Rollout
 
 MIN_EXCESS = 1.5

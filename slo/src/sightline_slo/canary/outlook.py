@@ -1,8 +1,7 @@
 """What too little traffic has shown so far, and what it can show until the deadline."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -21,14 +20,12 @@ from sightline_slo.canary.judge import (
 from sightline_slo.canary.model import DEFAULT_WAIT_S, HOUR_S, MINUTE_S, Question, Versions, add_between
 from sightline_slo.canary.outliers import MIN_EXCESS, stands_out
 from sightline_slo.canary.pairing import list_minutes
+from sightline_slo.canary.sequential import Minute
 from sightline_slo.explanation.model import format_percent
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_slo.canary.comparison import Comparison
     from sightline_slo.canary.release import Release
-    from sightline_slo.canary.sequential import Minute
 
 MAX_TOLERANCE = 100
 """In error budgets."""

@@ -1,8 +1,7 @@
 """Puts the events of the new and the stable version side by side, minute by minute."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -11,8 +10,6 @@ from sightline_slo.canary.model import MINUTE_S, Counts, Points, Versions, add_c
 from sightline_slo.canary.sequential import Minute
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_slo.canary.rollout import Rollout
 
 _COLD_GROWTH = 4

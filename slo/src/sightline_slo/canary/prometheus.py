@@ -1,7 +1,6 @@
 """The events of SLOs in Prometheus by version, from the counters and native histograms that their specs name."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -10,16 +9,13 @@ from sightline_slo.canary import labels as known
 from sightline_slo.canary import promql
 from sightline_slo.canary.environments import OtherEnvironmentError, is_same_env, names_other_stage
 from sightline_slo.canary.indicators import JOURNEYS, Indicator, Layout, Line, Range, UnsplittableError, add_terms
-from sightline_slo.canary.model import Process
+from sightline_slo.canary.model import Process, Question, Trace
 from sightline_slo.canary.promql import Selector
 from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.promql import escape_pattern
 from sightline_slo.status.model import find_env
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_slo.canary.model import Question, Trace
     from sightline_slo.status.prometheus_api import PrometheusApi
     from sightline_slo.status.prometheus_slos import Group
 

@@ -1,7 +1,6 @@
 """The canary's queries for Prometheus."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -10,13 +9,10 @@ from sightline_slo.canary.labels import ENV_LABELS, STATUS_LABELS
 from sightline_slo.promql.counters import list_counters
 from sightline_slo.promql.labels import read_operator
 from sightline_slo.telemetry.otel import format_name, format_selector
-from sightline_slo.telemetry.spellings import SPELLINGS
+from sightline_slo.telemetry.spellings import SPELLINGS, Matcher
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_slo.model import Query
-    from sightline_slo.telemetry.spellings import Matcher
 
 _LOOKBACK = "15m"
 """A series that comes back within this time continues its count."""

@@ -1,13 +1,11 @@
 """Reads the events of an SLO once, by version, route, class of status and instance, and leaves out the probes."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import join_names
@@ -15,9 +13,6 @@ from sightline_slo.canary.indicators import Indicator, Layout, Line, NoVersionEr
 from sightline_slo.canary.labels import NGINX_LABELS
 from sightline_slo.canary.model import MINUTE_S, NO_VERSION, Counts, Events, Group, Question
 from sightline_slo.suggestions.known_names import is_health_check
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
 
 MAX_POINTS = 1490
 """Datadog makes a series with more than 1,500 points coarser."""

@@ -1,9 +1,7 @@
 """Reads all that one look at a release needs: the events of its SLOs, their statuses, and the processes."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.quantities import join_names
 from sightline_slo.canary.environments import OtherEnvironmentError
@@ -25,9 +23,6 @@ from sightline_slo.canary.model import (
     list_versions,
 )
 from sightline_slo.canary.reading import MAX_POINTS, MAX_VALUES, Reading, read_events
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _MAX_SURPLUS = 0.01
 _MAX_SURPLUS_EVENTS = 20

@@ -1,11 +1,11 @@
 """The notes of a report: what was left out or not checked, and what the verdict does not say."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import join_names
+from sightline_slo.canary.comparison import Comparison
 from sightline_slo.canary.judge import count_alike
 from sightline_slo.canary.model import SloResult, Verdict, add_between
 from sightline_slo.canary.outliers import stands_out
@@ -14,9 +14,6 @@ from sightline_slo.canary.routes import list_unseen_routes
 from sightline_slo.explanation.model import format_percent
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_slo.canary.comparison import Comparison
     from sightline_slo.canary.release import Release
 
 _MOSTLY = 0.5

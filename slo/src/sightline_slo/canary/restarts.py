@@ -1,18 +1,13 @@
 """The signal `restarts`: whether the processes of the new version die more often than the stable ones."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_core.quantities import count_of
 from sightline_slo.canary import sequential
 from sightline_slo.canary.labels import read_hash
 from sightline_slo.canary.model import HOUR_S, MINUTE_S, RESTARTS, Process, Signal, Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _SETTLED_S = 10 * MINUTE_S
 """Kubernetes also forgets a container's crashes after it has run so long."""

@@ -1,18 +1,13 @@
 """Finds a rollout in the events of a service: when the new version began, and which versions run beside it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_time
 from sightline_core.quantities import join_names
 from sightline_slo.canary.model import HOUR_S, MINUTE_S, NO_VERSION, Question, Versions
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 _NEW_VERSION = "give the release a new version, also if only its configuration has changed"
 _NEW_OR_SINCE = f"{_NEW_VERSION}, or use --since if the rollout began earlier"

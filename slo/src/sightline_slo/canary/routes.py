@@ -1,19 +1,14 @@
 """Finds a route that the new version has broken, however small its part of the service is."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_slo.canary.comparison import Comparison, add_routes
 from sightline_slo.canary.judge import RECENT_S, find_baseline, is_worse
 from sightline_slo.canary.model import Endpoint, Verdict, Versions, add_counts
 from sightline_slo.canary.outliers import MIN_EXCESS, stands_out
 from sightline_slo.canary.pairing import Stratum, pair_minutes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 _MIN_BURST_SHARE = 0.25
 """A burst spreads over the routes of its instance, but a client's retries stay on one."""

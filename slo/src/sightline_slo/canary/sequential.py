@@ -6,17 +6,12 @@ Evidence is the logarithm of the stake. See Lindon and Malek, "Anytime-Valid Inf
 (NeurIPS 2022), and docs/development/canary.md for the factors.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 from sightline_slo.canary.model import Counts
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 ALPHA = 0.05
 SERVICE_SHARE = 0.8

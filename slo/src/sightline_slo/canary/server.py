@@ -4,13 +4,12 @@ Its web provider takes any other answer than JSON with a status of 2xx for a suc
 an error never has such a status.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, replace
 from http import HTTPStatus
 from itertools import starmap
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import parse_qsl
 
 from sightline_core.errors import SightlineError
@@ -18,9 +17,6 @@ from sightline_core.health_server import JsonAnswer
 from sightline_core.json_output import envelope
 from sightline_slo.canary.model import HOUR_S, MINUTE_S, SIGNALS, Question, Report, Verdict
 from sightline_slo.canary.steps import Steps
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
 
 VERDICT_PATH = "/verdict"
 HEALTH_PATH = "/healthz"

@@ -1,12 +1,7 @@
 """Finds out when a step of a Rollout began, which its template cannot say: at the step's first question."""
 
-from __future__ import annotations
-
 import threading
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable
+from collections.abc import Hashable
 
 _MAX_GAP_S = 170
 """A step asks every minute, and waits a minute at most for each answer. It passes after three minutes at the earliest.

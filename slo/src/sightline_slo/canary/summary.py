@@ -1,17 +1,12 @@
 """The answer of a report as one sentence or two."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of, join_names
 from sightline_slo.canary.model import Report, SloResult, Verdict
 from sightline_slo.canary.rollout import name_version
 from sightline_slo.explanation.model import format_percent
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 def summarize(report: Report) -> str:

@@ -1,8 +1,6 @@
 """A report for a terminal, and for a pull request."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator
 
 from sightline_core.outputs import markdown
 from sightline_core.outputs.tables import format_table
@@ -11,9 +9,6 @@ from sightline_core.quantities import count_of, join_names
 from sightline_slo.canary.model import Counts, Report, SloResult, Verdict
 from sightline_slo.canary.rollout import name_version
 from sightline_slo.explanation.model import format_percent
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 _MAX_LENGTH = 500
 _LARGE_BURST = 5

@@ -1,7 +1,6 @@
 """Decides on a release by all its SLOs, routes and signals. Any one can stop it, and a pass needs all."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import zip_longest
 from typing import TYPE_CHECKING
@@ -31,8 +30,6 @@ from sightline_slo.canary.summary import summarize
 from sightline_slo.canary.text import name_route
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_slo.canary.release import Measured, Release
 
 _MIN_ROUTE_TOLERANCE = 0.05

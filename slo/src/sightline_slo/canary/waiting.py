@@ -1,15 +1,12 @@
 """Looks at a release until there is a verdict, or the time is over."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Protocol
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_slo.canary.model import Report
 
 

@@ -3,18 +3,14 @@
 Each rule gets an SLO, and for each key the first SLO that has it, to find duplicates.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from sightline_core.rules import rules_in
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.rules import Finding, Rule, rules_in
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.rules import Finding, Rule
     from sightline_slo.model import Slo
 
 

@@ -1,7 +1,5 @@
 """Checks of burn-rate alerts: those that never trigger, or trigger too late."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Checks of the monitors that an SLO gets at Datadog: their recipients, windows and messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Severity

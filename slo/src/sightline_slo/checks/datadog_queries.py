@@ -1,7 +1,6 @@
 """Checks of the Datadog queries of SLIs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -10,8 +9,6 @@ from sightline_datadog.names import normalize_tag
 from sightline_slo.model import Backend, Events, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_datadog.query import tree
 
 

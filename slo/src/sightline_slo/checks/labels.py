@@ -1,7 +1,5 @@
 """Checks of labels, which become Datadog tags and Prometheus labels."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from sightline_core.rules import Finding, rule

@@ -1,7 +1,5 @@
 """Checks of objectives, periods and names of SLOs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Related

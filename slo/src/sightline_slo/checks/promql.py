@@ -1,7 +1,5 @@
 """Checks of the PromQL queries of SLIs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks that compare the queries of an SLI with each other and with the groups of the SLO."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace

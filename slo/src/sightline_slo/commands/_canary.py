@@ -7,13 +7,12 @@ TIME is ISO 8601 with a zone (2026-05-04T03:02:01Z), Unix seconds, or a time ago
 Exit code 0 if the version is no worse or passes on timeout, 1 if it is worse, 3 with too little data, 2 after an error.
 """
 
-from __future__ import annotations
-
 import re
 import time
+from collections.abc import Callable
 from dataclasses import asdict, replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -35,9 +34,6 @@ from sightline_slo.canary.model import (
 )
 from sightline_slo.canary.outlook import MAX_TOLERANCE
 from sightline_slo.commands._canary_sources import SourceOptions, open_sources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _EXIT_CODES = {Verdict.NO_WORSE: ExitCode.OK, Verdict.NO_HARM_FOUND: ExitCode.OK, Verdict.WORSE: ExitCode.FAILED}
 _MAX_ALONE_S = 30 * MINUTE_S

@@ -1,23 +1,21 @@
 """Gives the server of `sightline canary render` what it needs to find the same SLOs without the project's files."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sightline_core import yaml_writer
+from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_slo.commands._canary_sources import SourceOptions, find_env_tag
 from sightline_slo.commands._prometheus_selection import compile_selected
+from sightline_slo.commands._slo_selection import Selection
 from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.status.prometheus_api import HEADERS, TOKEN, choose_server
 
 if TYPE_CHECKING:
-    from sightline_core.console import Console
     from sightline_slo.canary.manifests import Installation
-    from sightline_slo.commands._slo_selection import Selection
 
 
 def configure_server(installation: Installation, options: SourceOptions, console: Console) -> Installation:

@@ -1,26 +1,23 @@
 """Where `sightline canary` finds SLOs: in Datadog, and in the specs for Prometheus."""
 
-from __future__ import annotations
-
 import os
 import time
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
 from sightline_core.project.discovery import find_project
 from sightline_slo.canary.indicators import Indicator
 from sightline_slo.canary.prometheus import PrometheusSource
 from sightline_slo.commands._options import parse_variables
 from sightline_slo.commands._prometheus_selection import find_slos
 from sightline_slo.commands._slo_selection import Selection, select
+from sightline_slo.status.model import SloStatus
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_core.console import Console
     from sightline_slo.canary.datadog import DatadogSource
-    from sightline_slo.status.model import SloStatus
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,6 @@
 """The comment on a pull request that changes specs: planned changes, findings and backtest results."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
@@ -21,8 +20,6 @@ from sightline_slo.model import Backend, Events, Monitors, Ratio, Severity, Sli,
 from sightline_slo.windows.notation import format_window
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_slo.compiler import Compiled
 
 MARK = "<!-- sightline-slo-plan -->"

@@ -1,7 +1,6 @@
 """Options and steps shared by the subcommands: read and compile specs, select SLOs, report errors."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -10,22 +9,20 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.durations import parse_seconds
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.garbage_collector import pause_collection
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_part
+from sightline_core.project.model import Environment, Part
 from sightline_core.project.spec import SlosSpec
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import suggestion
 from sightline_slo.model import Backend, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Environment, Part
     from sightline_slo.compiler import Compiled
 
 _SPECS = click.argument("specs", nargs=-1, required=True)

@@ -1,26 +1,21 @@
 """Which Prometheus servers a command asks, and which of their SLOs are those of the specs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
+from sightline_core.diagnostics import Span
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_core.project.discovery import find_valid_project
+from sightline_core.project.model import Environment, Project
 from sightline_core.project.spec import SlosSpec
 from sightline_slo.commands._options import parse_variables
 from sightline_slo.commands._slo_selection import Selection, contains, declare
 from sightline_slo.model import Backend, Slo
+from sightline_slo.status.model import SloStatus
 from sightline_slo.status.prometheus_api import IN_PROJECT, NAME_SERVER, PrometheusApi, choose_server
 from sightline_slo.status.prometheus_slos import RecordedSlo, list_recorded
-
-if TYPE_CHECKING:
-    from sightline_core.console import Console
-    from sightline_core.diagnostics import Span
-    from sightline_core.project.model import Environment, Project
-    from sightline_slo.status.model import SloStatus
 
 
 @dataclass(frozen=True, slots=True)

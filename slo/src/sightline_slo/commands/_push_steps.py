@@ -1,7 +1,6 @@
 """The common part of `plan`, `push` and `drift`: compile specs to Datadog documents."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.console import Console
@@ -10,8 +9,6 @@ from sightline_slo.commands._options import read_and_compile
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_datadog.push_request import PushRequest
 
 KINDS = (Kind.METRIC, Kind.SLO, Kind.SLO_CORRECTION, Kind.MONITOR)

@@ -1,25 +1,19 @@
 """Which SLOs `status`, `gate` and `report` are about: the options, the project's environments, and the specs."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.commands import FIND_DECLARED
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.project.choice import Choice, choose
 from sightline_core.project.discovery import find_project, find_valid_project
+from sightline_core.project.model import Environment, Part
 from sightline_slo.commands._options import parse_variables, read_and_compile
 from sightline_slo.model import Backend, Slo
 from sightline_slo.status.model import SloStatus, State, find_env, tag_value
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.project.model import Environment, Part
 
 _NOT_FOUND = "SLO not found; push it first"
 _NOT_LOADED = "SLO not found; load its rules into Prometheus, and wait for their first evaluation"

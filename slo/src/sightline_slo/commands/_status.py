@@ -1,21 +1,17 @@
 """The common part of `status` and `gate`: read the status of SLOs from Datadog or Prometheus."""
 
-from __future__ import annotations
-
 import os
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.console import Console
 from sightline_core.lookup_indexes import group_by
 from sightline_slo.commands._options import env_option
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from typing import Any
-
-    from sightline_core.console import Console
     from sightline_datadog.transport import Transport
     from sightline_slo.commands._slo_selection import Selection
     from sightline_slo.status.model import SloStatus

@@ -3,9 +3,8 @@
 Reports pages, tickets, detection and reset times, used budget, precision and recall.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -17,6 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_time
+from sightline_core.project.choice import Choice
 from sightline_slo.commands._options import (
     backend_option,
     compile_revision,
@@ -32,9 +32,6 @@ from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.specs.codes import UNKNOWN_VARIABLE
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from sightline_core.project.choice import Choice
     from sightline_slo.backtest.incidents import Incident
     from sightline_slo.backtest.replay import Replay
     from sightline_slo.backtest.sources import Source

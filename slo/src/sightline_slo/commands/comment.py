@@ -4,8 +4,6 @@ Both revisions are compiled and compared offline, so it works for pull requests 
 invalid; use `validate` to fail.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

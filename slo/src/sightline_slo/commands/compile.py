@@ -4,8 +4,6 @@
 Nothing is written if a spec is invalid.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 Run it on the branch that is pushed, such as main. Exit code 1 if there is drift.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

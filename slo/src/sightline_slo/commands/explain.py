@@ -5,8 +5,6 @@ or a pattern such as payments-*. If an SLO has queries for both backends, its Pr
 --backend datadog for those of Datadog.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -5,9 +5,8 @@ deployments are frozen, 2 if the source does not answer or it is unclear which S
 declared one is not found.
 """
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 import click
@@ -22,8 +21,6 @@ from sightline_core.quantities import count_of
 from sightline_slo.commands._status import read_statuses, source_options
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_slo.gate.evaluation import Verdict
     from sightline_slo.status.model import SloStatus
 

@@ -5,9 +5,8 @@ Each service gets one gate for --env, with a rule for each SLO: a deployment pas
 invalid, 3 if there is no alert.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
@@ -22,8 +21,6 @@ from sightline_slo.commands._options import read_and_compile, report_errors, spe
 from sightline_slo.model import Severity, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_slo.backends.datadog.gates import GateOptions
 
 MAX_DURATION_S = 7200

@@ -1,7 +1,5 @@
 """Generate Prometheus rules exactly as Sloth does. Same as `sloth generate`."""
 
-from __future__ import annotations
-
 import click
 
 

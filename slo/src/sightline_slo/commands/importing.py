@@ -4,9 +4,8 @@ Specs are printed, or written to a directory by -o, one file per service. Parts 
 standard error.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -18,8 +17,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
     from sightline_slo.importer.spec_writer import Imported
 

@@ -3,8 +3,6 @@
 Exit code 1 if there are changes.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -3,8 +3,6 @@
 The target is set by DD_SITE or DD_HOST and the keys DD_API_KEY and DD_APP_KEY; without them it is the local backend.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -4,8 +4,6 @@ Shows each SLO's attainment, used budget and worst periods, and the month before
 code 2 if an SLO could not be read, 3 if there is no SLO; a missed objective is no error.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from datetime import UTC, datetime

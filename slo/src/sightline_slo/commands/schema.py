@@ -1,7 +1,5 @@
 """Print the JSON Schema of specs, for editors."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.console import Console

@@ -1,7 +1,6 @@
 """Run Sloth's commands: generate, validate, version."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 import click
@@ -9,8 +8,6 @@ import click
 from sightline_core.garbage_collector import pause_collection
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.yaml_document import Located
     from sightline_slo.sloth.command.flags import Values

@@ -5,8 +5,6 @@ Datadog (DD_SITE or DD_HOST and the keys), the local backend if these are not se
 --prometheus. Exit code 2 if the source could not compute an SLO, 3 if there is no SLO.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -5,8 +5,6 @@ DD_SITE or DD_HOST and the keys; without them it is the local backend. Nothing i
 named service was skipped, 2 if one could not be read, 3 without any spec.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from dataclasses import asdict, replace
@@ -21,10 +19,10 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.choice import choose_tag
 from sightline_core.project.discovery import find_project
+from sightline_core.project.model import Project
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from sightline_core.project.model import Project
     from sightline_slo.suggestions.services import Suggestion, Suggestions
 
 

@@ -4,10 +4,9 @@ Runs the scenarios under `tests:` in the specs, boundary tests of each alert win
 outage. Exit code 1 if a test fails or a mutation score is below --min-score, 3 if the specs have no scenarios.
 """
 
-from __future__ import annotations
-
 import itertools
 import tempfile
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -28,12 +27,9 @@ from sightline_slo.commands._options import (
     select_slos,
     specs_options,
 )
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_slo.model import Slo
     from sightline_slo.testing.mutation import Score
     from sightline_slo.testing.outage import OutageResult
     from sightline_slo.testing.runner import ScenarioResult

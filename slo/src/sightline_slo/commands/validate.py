@@ -3,8 +3,6 @@
 Exit code 1 if one is invalid.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import click

@@ -1,7 +1,5 @@
 """Burn-rate alerts, independent of the spec format and the backend."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

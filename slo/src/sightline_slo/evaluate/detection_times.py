@@ -6,13 +6,10 @@ once it covers less than that share of the short window. Scrape and evaluation i
 each; this is not included. The time that an alert waits for late points is.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_slo.evaluate.alert import BurnRateAlert
 
 ERROR_RATIOS = (1.0, 0.5, 0.1, 0.05, 0.01, 0.002)

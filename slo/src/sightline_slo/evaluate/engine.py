@@ -4,28 +4,24 @@ Window sums are differences of prefix sums, so that months are evaluated in mill
 `sightline_datadog.evaluate`, which evaluates one time after the other, and with Prometheus 3.
 """
 
-from __future__ import annotations
-
 import math
 import operator
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_datadog.evaluate import cadence
 from sightline_slo.evaluate.history import History, prefix_sums
 from sightline_slo.model import Backend, TrafficAlert
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from numpy.typing import NDArray
-
     from sightline_slo.evaluate.alert import BurnRateAlert
 
-    Flags = NDArray[np.bool_]
-    Floats = NDArray[np.float64]
+type Flags = NDArray[np.bool_]
+type Floats = NDArray[np.float64]
 
 _COMPARE: dict[str, Callable[[Floats, float], Flags]] = {
     ">": operator.gt,

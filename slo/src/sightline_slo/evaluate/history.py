@@ -1,17 +1,13 @@
 """The history of an SLO: the number of bad events and of all events in each minute."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from numpy.typing import NDArray
-
     from sightline_slo.stopped_terms import StoppedTerm
 
 

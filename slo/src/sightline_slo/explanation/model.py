@@ -1,7 +1,5 @@
 """The explanation of an SLO and the data of its charts, computed from its spec alone."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The chart of detection times as an SVG file, with a light and a dark colour scheme."""
 
-from __future__ import annotations
-
 import math
 from html import escape
 

@@ -1,7 +1,5 @@
 """Explanations as text for a terminal."""
 
-from __future__ import annotations
-
 import math
 import textwrap
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The metadata of Kubernetes objects, and the objects that `kubectl get` prints."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field, replace
 

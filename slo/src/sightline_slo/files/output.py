@@ -5,8 +5,6 @@ generated files; other files are never deleted. It is written twice: before the 
 that the next run can clean up if this one is killed, and after it with the new ones.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping
@@ -80,7 +78,7 @@ def _read_manifest(directory: Path) -> dict[str, list[str]]:
             str(backend): [name for name in names if _NAME.fullmatch(name) and ".." not in name.split("/")]
             for backend, names in data["files"].items()
         }
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return {}
     except (OSError, ValueError, TypeError, AttributeError, KeyError) as error:
         help_text = "delete it, and delete outdated files of earlier runs by hand"

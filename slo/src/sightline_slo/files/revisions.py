@@ -1,7 +1,5 @@
 """Reads specs as they were at a git revision."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds and reads the files of specs."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterable

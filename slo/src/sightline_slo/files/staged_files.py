@@ -4,8 +4,6 @@ Files are written into a hidden directory one by one, and moved to their targets
 is killed, the next one deletes its hidden directory.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil
@@ -119,7 +117,7 @@ class _Flusher:
 def _is_running(process_id: str) -> bool:
     try:
         os.kill(int(process_id), 0)
-    except (ValueError, ProcessLookupError):
+    except ValueError, ProcessLookupError:
         return False
     except PermissionError:
         return True

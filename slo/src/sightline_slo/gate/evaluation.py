@@ -1,7 +1,7 @@
 """Evaluates a policy for the current status of SLOs."""
 
-from __future__ import annotations
-
+import datetime as dt
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -25,9 +25,6 @@ from sightline_slo.gate.policy import (
 )
 
 if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Iterable, Iterator, Sequence
-
     from sightline_slo.status.model import SloStatus
 
 

@@ -1,7 +1,5 @@
 """The policy for deploy freezes: its YAML format, rules and exceptions."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass, field

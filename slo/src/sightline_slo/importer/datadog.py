@@ -4,9 +4,8 @@ Objects that Sightline pushed keep their key, so that a push of the imported spe
 made from their title, and their IDs are written into the spec, so that `push --adopt` takes over exactly them.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -31,8 +30,6 @@ from sightline_slo.importer.spec_writer import Imported, non_empty, slug
 from sightline_slo.kpi_tags import KPI_TAG, find_kpis, is_kept, parse_kpi
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
 
 _GENERATED_TAGS = ("service:", "slo:", "sightline_key:", "sightline_project:")

@@ -1,8 +1,7 @@
 """Converts the monitors of a Datadog SLO to `windows:`, `guard:`, `expect_traffic:`, `alerting:` and `monitors:`."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -26,8 +25,6 @@ from sightline_slo.model import Severity
 from sightline_slo.windows import default
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
 
 _PART = re.compile(r"-(burn|events|failures)$")

@@ -1,9 +1,8 @@
 """Converts the corrections of a Datadog SLO to `maintenance:`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import zoneinfo
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -13,8 +12,6 @@ from sightline_datadog.ownership import without_mark
 from sightline_slo.importer.spec_writer import non_empty
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
 
 _DEFAULTS = {"timezone": "UTC", "category": "Scheduled Maintenance", "description": "Planned maintenance"}
@@ -68,7 +65,7 @@ def _convert(correction: RemoteObject) -> dict[str, Any] | None:
     zone = str(body.get("timezone") or "UTC")
     try:
         local = dt.datetime.fromtimestamp(start, zoneinfo.ZoneInfo(zone))
-    except (ValueError, OSError, zoneinfo.ZoneInfoNotFoundError):
+    except ValueError, OSError, zoneinfo.ZoneInfoNotFoundError:
         return None
     if not length or length <= 0:
         return None

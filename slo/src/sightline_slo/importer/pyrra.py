@@ -3,8 +3,6 @@
 Parts that Sightline does not support are reported in notes. See https://github.com/pyrra-dev/pyrra.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Mapping
 from typing import Any

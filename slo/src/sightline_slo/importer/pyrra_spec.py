@@ -1,7 +1,5 @@
 """The fields of Pyrra's `kind: ServiceLevelObjective`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal

@@ -1,7 +1,5 @@
 """Writes `sightline/v1` specs: one file for each service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

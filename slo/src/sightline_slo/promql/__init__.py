@@ -1,7 +1,5 @@
 """Finds errors in PromQL queries, with `promql-parser`, a Rust implementation of Prometheus' grammar."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Finds out whether a query can count the events of any time, and makes it do so."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

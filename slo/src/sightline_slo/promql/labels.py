@@ -1,7 +1,5 @@
 """Finds out which labels the series that a PromQL query returns have, and whether they differ in one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import IntEnum
 from functools import lru_cache

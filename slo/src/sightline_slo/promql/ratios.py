@@ -1,7 +1,5 @@
 """Finds the divisions in a PromQL query, and whether their denominators can be 0."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Iterator
 from functools import lru_cache

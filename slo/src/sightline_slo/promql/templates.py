@@ -5,8 +5,6 @@ A single one that does not parse makes Prometheus refuse the whole file. The syn
 https://prometheus.io/docs/prometheus/latest/configuration/template_reference/.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from functools import lru_cache

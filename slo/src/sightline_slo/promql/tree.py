@@ -1,7 +1,5 @@
 """Parses PromQL queries, and finds their labels and function calls."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -4,9 +4,8 @@ The attainment is that of `/history`, which applies corrections. Its series have
 counts time slices without data as good. So the SLO's own queries are sent as well, by the hour.
 """
 
-from __future__ import annotations
-
 import itertools
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -34,13 +33,11 @@ from sightline_slo.report.model import (
     summarize,
 )
 from sightline_slo.status.datadog_history import parse_sli
+from sightline_slo.status.model import SloStatus
 from sightline_slo.stopped_terms import find_stopped_terms
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_datadog.transport import Transport
-    from sightline_slo.status.model import SloStatus
 
 UP, DOWN = 0, 1
 """The states in `/history`; 2 is no data."""

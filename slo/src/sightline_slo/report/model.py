@@ -1,7 +1,5 @@
 """What an SLO attained in a calendar month, and when it used its budget. Times are in Unix seconds, months in UTC."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace

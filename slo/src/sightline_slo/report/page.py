@@ -3,8 +3,6 @@
 It has no scripts and loads nothing, so that it can be sent as an attachment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 

@@ -1,11 +1,8 @@
 """Reads two months of SLOs from Prometheus. As in `status`, an SLO with groups is reported by its worst one."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Hashable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_datadog.series import Data
 from sightline_slo.backends.prometheus import expressions as promql
@@ -20,14 +17,12 @@ from sightline_slo.report.model import (
     summarize,
 )
 from sightline_slo.status.prometheus import INFINITE, describe
+from sightline_slo.status.prometheus_api import PrometheusApi
 from sightline_slo.status.prometheus_batches import Results, ask_each, find_failure
 from sightline_slo.status.prometheus_budget import Measurement, add_up_recorded, measure
 from sightline_slo.status.prometheus_counters import find_counted_group, find_counters, list_maintenance
+from sightline_slo.status.prometheus_slos import RecordedSlo
 from sightline_slo.status.prometheus_terms import query_terms, read_stopped_terms
-
-if TYPE_CHECKING:
-    from sightline_slo.status.prometheus_api import PrometheusApi
-    from sightline_slo.status.prometheus_slos import RecordedSlo
 
 
 def read_reports(api: PrometheusApi, slos: Sequence[RecordedSlo], month: Month) -> list[SloReport]:
@@ -50,7 +45,7 @@ def _check_terms(result: MonthResult, month: Month, terms: Results) -> MonthResu
 def _read_month(api: PrometheusApi, slos: Sequence[RecordedSlo], month: Month) -> list[MonthResult]:
     measurements = measure(api, slos, month.until, month.until - month.start)
     last = month.until + -month.until % HOUR_S
-    hours = ask_each(api, map(_query_hours, slos, measurements), last, month.start + HOUR_S, HOUR_S)
+    hours = ask_each(api, map(_query_hours, slos, measurements, strict=True), last, month.start + HOUR_S, HOUR_S)
     return [_summarize(month, *facts) for facts in zip(slos, measurements, hours, strict=True)]
 
 

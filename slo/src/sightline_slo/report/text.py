@@ -1,7 +1,5 @@
 """The monthly report as Markdown, and the words that it shares with the HTML page."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 

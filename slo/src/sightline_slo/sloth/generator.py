@@ -1,15 +1,12 @@
 """Generates the rules of an SLO with a chain of plugins, as Sloth does."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import Info, PluginUse, Process, Request, Result, Rules, Slo, SlothError, Spec, Windows
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_slo.sloth import plugins
 
 DEFAULT_CHAIN = tuple(

@@ -1,7 +1,5 @@
 """SLOs and rules for the compatibility with Sloth. Plugins get these objects, and may change them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """Sloth's rules for an SLO: error ratios, metadata and two alerts."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from sightline_slo.sloth import templates

@@ -3,8 +3,6 @@
 Sloth evaluates every query as a template. Pipelines, functions and control structures are not supported.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from functools import lru_cache

@@ -1,7 +1,6 @@
 """Reads specs of every supported format, which `version:` or `apiVersion:` and `kind:` name."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from importlib import import_module
@@ -12,8 +11,6 @@ from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.yaml_document import Located
     from sightline_slo.model import Spec
     from sightline_slo.windows import Catalogue

@@ -1,7 +1,5 @@
 """`kind: AlertWindows`: Sloth's tables of alert windows. Among specs they are only checked; `--windows` uses them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Annotated, Any

@@ -1,7 +1,5 @@
 """Error codes for the syntax of specs. The codes of other checks are defined next to each check."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 
 UNKNOWN_VERSION = Code(

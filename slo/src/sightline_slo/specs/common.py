@@ -1,15 +1,12 @@
 """Fields that `sightline/v1` and `datadog/v1` share: labels and tests."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_slo.model import Severity, TestCase
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_core.spec import Spec
     from sightline_slo.specs.native.spec import TestSpec

@@ -1,7 +1,5 @@
 """`version: datadog/v1`: the fields of Sloth's specs, with Datadog queries."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated

@@ -3,8 +3,7 @@
 Their interface is described in `sightline_slo/sloth/plugins/__init__.py`. `sightline slo sloth` loads the same plugins.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -12,8 +11,6 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_slo.sloth.plugins import Repository
 
 _PREFIXES = ("could not map to model: ", "could not get plugin: ")

@@ -1,8 +1,7 @@
 """Variables such as `${env}` in specs."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -14,8 +13,6 @@ from sightline_core.yaml_document import Located, Path, load_all
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
     from sightline_core.project.model import Environment
 
 

@@ -1,8 +1,7 @@
 """The status of SLOs from Datadog or the local backend; one request returns up to a hundred SLOs."""
 
-from __future__ import annotations
-
 import itertools
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -18,8 +17,6 @@ from sightline_datadog.sync.responses import extract
 from sightline_slo.status.model import Alert, SloStatus, State, find_env, tag_value
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_datadog.transport import Answer, Transport
 
 SLO_PAGE_SIZE = 100

@@ -1,10 +1,9 @@
 """Finds the SLOs whose data is missing or has stopped. Datadog still reports their budgets, which look healthy."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.times import format_elapsed
 from sightline_datadog.documents import Kind
@@ -17,9 +16,6 @@ from sightline_datadog.sync.listing import list_entries
 from sightline_slo.status.model import SloStatus, State
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-    from typing import Any
-
     from sightline_datadog.transport import Transport
 
 MAX_AGE_S = 3600

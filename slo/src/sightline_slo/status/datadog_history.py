@@ -5,10 +5,9 @@ hours. For time slice and monitor SLOs `/history` has the exact time of each cha
 `/history` of the last hour, unless the queries give the same with fewer requests.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
@@ -23,12 +22,10 @@ from sightline_datadog.series import read_batch, require_counts, split_batches
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.responses import extract
 from sightline_slo.status.datadog import NO_EVENTS
+from sightline_slo.status.model import SloStatus
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_datadog.transport import Transport
-    from sightline_slo.status.model import SloStatus
 
 HOUR_S = 3600
 

@@ -1,7 +1,5 @@
 """The status of an SLO, independent of its source."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict, dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The status of SLOs as a single HTML file with burn-down charts, without scripts and external resources."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from html import escape

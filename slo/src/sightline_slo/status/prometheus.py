@@ -1,24 +1,19 @@
 """The status of SLOs from Prometheus, read from the series of the recording rules of Sightline or Sloth."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import abbreviate_elapsed, format_elapsed
 from sightline_datadog.series import Data
 from sightline_slo.backends.prometheus import expressions as promql
 from sightline_slo.model import Backend, Events, Ratio, TimeSlice
 from sightline_slo.status.model import SloStatus, find_env, state_of
+from sightline_slo.status.prometheus_api import PrometheusApi
 from sightline_slo.status.prometheus_batches import Results, ask_each, find_failure, list_values
 from sightline_slo.status.prometheus_budget import Measurement, measure, select_measured
 from sightline_slo.status.prometheus_slos import SLOTH, RecordedSlo
 from sightline_slo.status.table import format_coverage
-
-if TYPE_CHECKING:
-    from sightline_slo.status.prometheus_api import PrometheusApi
 
 POINTS = 120
 """The number of points of a history."""

@@ -1,11 +1,9 @@
 """Queries to Prometheus' HTTP API. They are sent by POST, because they may be too long for a URL."""
 
-from __future__ import annotations
-
 import os
 from base64 import b64encode
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import unquote, urlencode, urlsplit, urlunsplit
 
 from sightline_core.errors import SightlineError
@@ -15,7 +13,6 @@ from sightline_core.outputs.markdown import flat
 from sightline_core.outputs.urls import without_credentials
 from sightline_core.project.model import Environment, PrometheusServer
 
-Parsed = TypeVar("Parsed")
 Series = tuple[Mapping[str, str], float]
 
 TIMEOUT_S = 60
@@ -117,10 +114,12 @@ class PrometheusApi:
         """Return the number of Alertmanagers to which the server sends its alerts; errors as in `instant`."""
         return self._request("alertmanagers", None, lambda data: len(data["activeAlertmanagers"]))
 
-    def _query(self, endpoint: str, parameters: Mapping[str, str], parse: Callable[[Any], Parsed]) -> list[Parsed]:
+    def _query[Parsed](
+        self, endpoint: str, parameters: Mapping[str, str], parse: Callable[[Any], Parsed]
+    ) -> list[Parsed]:
         return self._request(endpoint, parameters, lambda data: [parse(series) for series in data["result"]])
 
-    def _request(self, endpoint: str, form: Mapping[str, str] | None, parse: Callable[[Any], Parsed]) -> Parsed:
+    def _request[Parsed](self, endpoint: str, form: Mapping[str, str] | None, parse: Callable[[Any], Parsed]) -> Parsed:
         where = f"{self.address}/api/v1/{endpoint}"
         if form is None:
             response = self._http.request("GET", where, headers=self._headers)
@@ -140,7 +139,7 @@ class PrometheusApi:
     def _make_error(self, where: str, response: Response) -> RefusalError:
         try:
             reason = str(response.json()["error"])
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             # Mimir and most proxies give their reason as plain text. A page of HTML says no more than the status.
             reason = "" if response.text.lstrip().startswith("<") else response.text
         # A proxy may repeat what it was sent.

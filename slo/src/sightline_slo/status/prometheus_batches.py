@@ -1,11 +1,8 @@
 """Sends many queries to Prometheus in few requests. The result of each has data, is empty or has failed."""
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
@@ -13,7 +10,6 @@ from sightline_datadog.series import Data, Empty, Failed, Line, Result
 from sightline_datadog.transport_protocol import Answer
 from sightline_slo.status.prometheus_api import PrometheusApi, RefusalError
 
-Key = TypeVar("Key", bound=Hashable)
 Results = Mapping[Hashable, Result]
 
 MAX_LENGTH = 15_000
@@ -24,7 +20,9 @@ _MARK = "sightline_query"
 _BLAMES_A_QUERY = frozenset({400, 413, 422})
 
 
-def ask(api: PrometheusApi, queries: Mapping[Key, str], end: int, start: int = 0, step: int = 0) -> dict[Key, Result]:
+def ask[Key: Hashable](
+    api: PrometheusApi, queries: Mapping[Key, str], end: int, start: int = 0, step: int = 0
+) -> dict[Key, Result]:
     """Return the result of each query at the Unix time `end`; with a `step`, from `start` to `end`. NaN is no point.
 
     One bad query spoils its request, so a refused request is sent again in halves. After any other failure, the

@@ -5,8 +5,6 @@ to them, but never take away. The series lack something if they cover a part of 
 counted more failures than the shortest, or if the last hour used more than half a point of the budget.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -66,12 +64,12 @@ def measure(
     """Return the measurement of each SLO over `length_s` before the Unix time `end`; by default, over its period."""
     lengths = [length_s or slo.period_s for slo in slos]
     recorded = ask_each(api, (_query_recorded(slo, length_s) for slo in slos), end)
-    measurements = list(map(_read_recorded, slos, lengths, recorded))
+    measurements = list(map(_read_recorded, slos, lengths, recorded, strict=True))
     queries = []
     for slo, length, measurement in zip(slos, lengths, measurements, strict=True):
         is_doubtful = _is_doubtful(slo, measurement) or (length_s is None and _burns_now(slo))
         queries.append(query_counts(slo, (end - length, end)) if is_doubtful else {})
-    return list(map(_prefer_counters, slos, lengths, measurements, ask_each(api, queries, end)))
+    return list(map(_prefer_counters, slos, lengths, measurements, ask_each(api, queries, end), strict=True))
 
 
 def add_up_recorded(slo: RecordedSlo, length_s: int) -> dict[Hashable, str]:

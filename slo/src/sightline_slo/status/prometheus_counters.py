@@ -1,7 +1,5 @@
 """Counts the events of an SLO over a time by its spec's own queries, without the time of maintenance."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, replace

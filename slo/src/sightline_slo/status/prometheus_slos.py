@@ -1,7 +1,5 @@
 """The SLOs that a Prometheus server has, by the series that the rules of Sightline or Sloth record now."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Mapping, Sequence
@@ -13,13 +11,13 @@ from sightline_core.durations import parse_seconds
 from sightline_core.lookup_indexes import group_by
 from sightline_slo.backends.prometheus import expressions as promql
 from sightline_slo.backends.prometheus.identity import ENV_LABEL, list_labels, match_environment
+from sightline_slo.model import Slo
 from sightline_slo.sloth.go.formats import quote
 from sightline_slo.status.model import Alert, SloStatus, State
 from sightline_slo.telemetry.metrics import label
 from sightline_slo.windows.notation import format_window
 
 if TYPE_CHECKING:
-    from sightline_slo.model import Slo
     from sightline_slo.status.prometheus_api import PrometheusApi, Series
 
 Group = tuple[tuple[str, str], ...]

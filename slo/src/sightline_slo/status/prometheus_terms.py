@@ -1,7 +1,5 @@
 """Reads the counters of an SLO's total one by one. With `or vector(0)`, their sum goes on when one has stopped."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from sightline_datadog.series import Data

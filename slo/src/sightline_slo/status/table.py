@@ -1,7 +1,5 @@
 """The status of SLOs as a table for a terminal."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 

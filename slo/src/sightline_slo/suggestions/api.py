@@ -1,22 +1,16 @@
 """Reads services and trace metrics from Datadog's API. The transport waits for its short rate limits."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.answers import Complete, parse_metric_names, read_answer
 from sightline_datadog.series import QUERY_PATH, Data, Failed, read_series, roll_up
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from numpy.typing import NDArray
-
-    from sightline_datadog.transport_protocol import Answer, Transport
+from sightline_datadog.transport_protocol import Answer, Transport
 
 MAX_POINTS = 1440
 """The points of a series in one request; Datadog returns at most 1,500."""
@@ -24,8 +18,6 @@ AGGREGATE_PATH = "/api/v2/spans/analytics/aggregate"
 DEPENDENCIES_PATH = "/api/v1/service_dependencies"
 _PERMISSIONS = {"/api/v1/metrics": "metrics_read", QUERY_PATH: "timeseries_query"}
 """All other paths need `apm_read`."""
-
-Value = TypeVar("Value")
 
 
 class RequestError(SightlineError):
@@ -86,7 +78,7 @@ class Api:
                 counts[index, (second - start) // step_s] += count
         return counts
 
-    def read(
+    def read[Value](
         self, path: str, parse: Callable[[Any], Value], query: Mapping[str, str] | None = None, *, body: object = None
     ) -> Value:
         """Return what `parse` finds in a complete answer. A search has a `body`."""

@@ -1,9 +1,8 @@
 """Finds what to measure: the entry operations of each service, and the environment."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -11,8 +10,6 @@ from sightline_slo.suggestions.known_names import AMBIGUOUS, CONSUMER, GUESSED, 
 from sightline_slo.telemetry.traces import OUTGOING_KINDS, Spans
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
     from sightline_slo.suggestions.api import Api
 
 DAY_S = 86400

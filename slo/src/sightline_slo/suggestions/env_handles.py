@@ -1,17 +1,12 @@
 """Writes whom the alerts of a generated spec notify. Other environments do not get production's handles."""
 
-from __future__ import annotations
-
 import re
 import textwrap
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.yaml_writer import format_list, format_string
 from sightline_slo.suggestions.discovery import is_production
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _NOTIFY_LINE = re.compile(r"^(( +)(?:# )?notify: .*)$(\n +page_alert:\n +disable: true)?", re.MULTILINE)
 

@@ -13,8 +13,6 @@ The operations are from the sources of the tracers (https://github.com/DataDog):
 They are spelled as in the names of metrics, where a hyphen has become an underscore.
 """
 
-from __future__ import annotations
-
 import re
 
 AMBIGUOUS = "http.request"

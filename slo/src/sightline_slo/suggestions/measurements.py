@@ -1,7 +1,5 @@
 """Reads the history of one service, and proposes its objectives and its alert on missing requests."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence

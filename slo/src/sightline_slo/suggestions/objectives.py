@@ -1,7 +1,5 @@
 """Rates objectives by a history: whether they were met outside outages, and how often they would have paged."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

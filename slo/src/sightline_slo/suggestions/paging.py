@@ -4,24 +4,20 @@ A lost page is worse than a second one. So a service pages unless the traces sho
 paging services, and that its total failure would page for one of them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.names import normalize_resource
+from sightline_slo.suggestions.api import Api
 from sightline_slo.suggestions.objectives import HEADROOM
-from sightline_slo.suggestions.trace_samples import TraceReader
+from sightline_slo.suggestions.trace_samples import Request, TraceReader
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from sightline_slo.suggestions.api import Api
     from sightline_slo.suggestions.measurements import Measurement
-    from sightline_slo.suggestions.trace_samples import Request
 
 MIN_SAMPLE = 20
 """Fewer requests do not show where all come from."""

@@ -1,16 +1,15 @@
 """Suggests a spec for each service of an environment. Nothing is written, to Datadog or to files."""
 
-from __future__ import annotations
-
 import itertools
 import re
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.progress import Progress
 from sightline_datadog.names import normalize_service, normalize_tag_value
+from sightline_datadog.transport_protocol import Transport
 from sightline_slo.suggestions.api import Api, RateLimitError, RequestError
 from sightline_slo.suggestions.discovery import (
     NotMeasurableError,
@@ -22,11 +21,6 @@ from sightline_slo.suggestions.discovery import (
 from sightline_slo.suggestions.measurements import Measurement, measure
 from sightline_slo.suggestions.paging import Cover, find_covers
 from sightline_slo.suggestions.spec_writer import write_spec
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from sightline_datadog.transport_protocol import Transport
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,9 +1,8 @@
 """Writes a suggested spec, with its evidence as comments and its tests."""
 
-from __future__ import annotations
-
 import math
 import textwrap
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
@@ -17,8 +16,6 @@ from sightline_slo.specs.native.spec import VERSION
 from sightline_slo.suggestions.objectives import DEFAULT_WINDOWS, Proposal, Traffic
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_slo.suggestions.measurements import Measurement, Silence
     from sightline_slo.suggestions.paging import Cover
 

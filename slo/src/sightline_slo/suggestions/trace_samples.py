@@ -1,20 +1,16 @@
 """Reads from indexed spans who calls a service. All methods raise `SightlineError` if an answer is not complete."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from sightline_datadog.names import normalize_resource, normalize_service
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_slo.suggestions.api import AGGREGATE_PATH, DEPENDENCIES_PATH, Api, RequestError
 from sightline_slo.suggestions.discovery import ACTIVE_S
 from sightline_slo.suggestions.known_names import is_health_check
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
 
 MAX_SEARCHES = 100
 """A third of what Datadog allows an organisation in an hour."""

@@ -5,8 +5,6 @@ Datadog supports `count(v: v<=0.3):metric{tag}` only for metrics that are config
 only for the tags in that configuration: the attributes of the metric and the process tags.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cache
 

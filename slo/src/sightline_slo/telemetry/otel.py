@@ -1,7 +1,5 @@
 """Makes the PromQL that counts a service's requests in OpenTelemetry's standard metrics."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

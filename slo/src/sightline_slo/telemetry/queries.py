@@ -1,7 +1,6 @@
 """Makes the queries of both backends that count the events of a metric."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -11,8 +10,6 @@ from sightline_slo.telemetry.metrics import PROCESS_TAGS, Metric, label
 from sightline_slo.telemetry.otel import format_selector, match_bound
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Span
 
 

@@ -6,8 +6,6 @@
 - Dots and suffixes: `translation_strategy` in https://prometheus.io/docs/guides/opentelemetry/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Makes queries for Datadog's trace metrics: https://docs.datadoghq.com/tracing/metrics/metrics_namespace/."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_datadog.names import normalize_operation, normalize_service, normalize_tag

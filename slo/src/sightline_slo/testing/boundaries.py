@@ -4,8 +4,7 @@ They are generated from the alert windows, and compare the evaluated alerts with
 computes. They cannot find a mistake in the windows themselves; the tests in the spec can.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -17,8 +16,6 @@ from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_slo.evaluate.alert import BurnRateAlert
 
 PER_MINUTE = 1_000_000

@@ -1,20 +1,14 @@
 """Reads the alerts of an SLO back from its Datadog monitors, so that scenarios use what is pushed."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_slo.backends.datadog.monitors import monitors
 from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, Comparator, list_alerts
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_slo.model import Slo
+from sightline_slo.model import Backend, Slo
 
 
 def list_pushed_alerts(slo: Slo) -> list[AnyAlert]:

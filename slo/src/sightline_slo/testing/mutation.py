@@ -4,8 +4,6 @@ A change is detected if at least one test in the spec fails because of it. Bound
 generated from the changed alerts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction

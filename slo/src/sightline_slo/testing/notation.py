@@ -5,20 +5,16 @@ A value is a rate (`600`, `600/m`, `10/h`, `5/s`; per minute without a unit) or,
 step needs no duration; it then lasts until the end of the other series.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.durations import SPEC, format_duration, parse_seconds
 from sightline_slo.evaluate.history import STEP_S
-
-if TYPE_CHECKING:
-    from numpy.typing import NDArray
 
 _VALUE = r"[0-9]{1,9}(?:\.[0-9]{1,6})?(?:%|/[smh])?"
 _STEP = rf"{_VALUE}(?:(?:\.\.|~){_VALUE})?"

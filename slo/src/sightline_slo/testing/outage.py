@@ -3,12 +3,10 @@
 The monitors run as a push sends them, and again as Terraform's provider sends them.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import json
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import Document, Kind
@@ -29,9 +27,6 @@ from sightline_slo.evaluate.detection_times import detection_s
 from sightline_slo.model import Backend, Events, Slo, TimeSlice
 from sightline_slo.testing.outage_run import DueAlert, OutageRun
 from sightline_slo.testing.outage_series import BlindSliError, Phases, select, solve_events, solve_time_slice
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterator, Sequence
 
 _MIN_EVENTS_PER_MINUTE = 1000
 

@@ -3,33 +3,24 @@
 Only the moments that decide are evaluated: healthy traffic, and a minute before and after each alert is due.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import format_duration
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.cadence import MAX_CADENCE_S, evaluation_times
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.state_machine import advance, worst_state
-from sightline_datadog.evaluate.states import State
-from sightline_slo.testing.outage_series import START, OutageSource
+from sightline_datadog.evaluate.states import GroupState, State
+from sightline_slo.testing.outage_series import START, OutageSource, Phases
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState
-    from sightline_slo.testing.outage_series import Phases
-
-    States = dict[str, Mapping[Group, GroupState]]
+type States = dict[str, Mapping[Group, GroupState]]
 
 TOLERANCE_S = 60
 _HEALTHY_S = (-86400, 0)

@@ -3,9 +3,8 @@
 The values follow from the queries as the spec has them, never from the generated objects that are tested on them.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import permutations, product
 from typing import TYPE_CHECKING, cast
@@ -14,16 +13,13 @@ from sightline_datadog.evaluate.aggregation import rollup_of
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import compute_on_sums
 from sightline_datadog.evaluate.pointwise_formulas import rollup_s
-from sightline_datadog.evaluate.source import Series
+from sightline_datadog.evaluate.source import Series, SumRequest
 from sightline_datadog.evaluate.thresholds import passes
 from sightline_datadog.query import tree
 from sightline_datadog.query.printer import search_text
 from sightline_slo.backends.datadog.formulas import parse
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.source import SumRequest
     from sightline_slo.model import Events, TimeSlice
 
 START = 1_767_571_200

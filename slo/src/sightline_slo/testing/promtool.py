@@ -1,12 +1,13 @@
 """Exports the tests in specs as unit tests for promtool, and runs promtool."""
 
-from __future__ import annotations
-
 import itertools
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.atomic_files import write_text
 from sightline_core.programs import run_program
@@ -16,13 +17,6 @@ from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend, Expectation, Severity, Slo, TestCase
 from sightline_slo.testing.promtool_series import NoSeriesError, SeriesPair, derive_series
 from sightline_slo.testing.runner import build_scenario
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from numpy.typing import NDArray
-
 
 RULES, TESTS = "rules.yaml", "tests.yaml"
 

@@ -1,7 +1,5 @@
 """Derives test series for PromQL queries: labels that a selector matches, and labels that it does not match."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,8 +1,7 @@
 """Parses the tests in specs: traffic, errors and the expected alerts."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import parse_seconds
@@ -10,8 +9,6 @@ from sightline_slo.model import SERIES_HELP, Backend, Expectation, Severity, Tes
 from sightline_slo.testing.notation import NotationError, length_s, parse
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Span
 
 _TIME = r"(?:0m|[1-9][0-9]{0,5}(?:m|h|d))"

@@ -1,12 +1,11 @@
 """Runs the tests in specs: evaluates the alerts and compares them with the expected ones."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.durations import format_duration
 from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, burn_rate_alerts, list_alerts
@@ -16,12 +15,7 @@ from sightline_slo.model import Backend, Expectation, Severity, Slo, TestCase, T
 from sightline_slo.testing.datadog_monitors import list_pushed_alerts
 from sightline_slo.testing.notation import events, lead_traffic
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from numpy.typing import NDArray
-
-    Flags = NDArray[np.bool_]
+type Flags = NDArray[np.bool_]
 
 
 @dataclass(frozen=True, slots=True)

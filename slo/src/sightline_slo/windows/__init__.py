@@ -1,7 +1,5 @@
 """The default windows of burn-rate alerts, from one YAML file for each catalogue and period."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache

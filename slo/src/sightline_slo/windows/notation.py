@@ -1,7 +1,5 @@
 """The notation of durations at each backend."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from sightline_core.durations import format_duration

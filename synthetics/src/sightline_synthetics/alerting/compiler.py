@@ -1,13 +1,13 @@
 """Builds the monitors and SLOs for the checks of a directory. The SLOs are written as a spec of `sightline slo`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors
 from sightline_core.yaml_writer import dump
 from sightline_datadog.document_files import file_name, to_json
+from sightline_datadog.documents import Document
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_synthetics.alerting.monitors import build_monitors
@@ -15,9 +15,6 @@ from sightline_synthetics.alerting.policy import HANDLE, Policy, escape_text, es
 from sightline_synthetics.alerting.site_monitors import MIN_CHECKS, build_site_monitors
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
     from sightline_synthetics.check_model import Catalog, Check
 
 SPEC_FILE = "slo/journeys.yaml"

@@ -4,9 +4,8 @@ A window of time cannot say "the last three runs", so the runners count and send
 measured in time, because a dead runner cannot report it.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -21,8 +20,6 @@ from sightline_synthetics.run_metrics import BLIND_AFTER, FAILURES, OUT_OF, find
 from sightline_telemetry import signals
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_synthetics.check_model import Check
 
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.

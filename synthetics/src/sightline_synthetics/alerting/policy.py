@@ -1,8 +1,7 @@
 """Where checks are monitored, and who is notified."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote
@@ -10,8 +9,6 @@ from urllib.parse import quote
 from sightline_core.outputs.markdown import flat
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_synthetics.check_model import Check
 
 HANDLE = re.compile(r"@[A-Za-z0-9][\w.+/@-]*")

@@ -4,8 +4,7 @@ Each check keeps its own monitors, which show its state and notify nobody. A che
 composite, after it has waited for others to join it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
@@ -14,14 +13,11 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import PAGE_PRIORITY, RENOTIFY_MINUTES, SITE_PART, build_monitor
 from sightline_slo.windows import notation
 from sightline_synthetics.alerting import monitors
-from sightline_synthetics.alerting.policy import escape_url
+from sightline_synthetics.alerting.policy import Policy, escape_url
 from sightline_synthetics.run_metrics import find_max_silence
 from sightline_telemetry import signals
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_synthetics.alerting.policy import Policy
     from sightline_synthetics.check_model import Check
 
 MIN_CHECKS = 2

@@ -1,9 +1,8 @@
 """`sightline journeys compile`."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_synthetics.datadog_tests.model import Compiled
 
 _LOCATION = re.compile(r"(?:aws|azure|gcp|pl):[\w.-]+")

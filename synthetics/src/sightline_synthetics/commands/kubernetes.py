@@ -1,7 +1,5 @@
 """`sightline journeys kubernetes`."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """`sightline journeys list`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

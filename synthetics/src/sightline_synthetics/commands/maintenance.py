@@ -1,9 +1,8 @@
 """`sightline journeys maintenance`."""
 
-from __future__ import annotations
-
 import os
 import time
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -17,8 +16,6 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_synthetics.schedule.windows import Window
 
 _LISTS = ("journeys", "tags", "locations")

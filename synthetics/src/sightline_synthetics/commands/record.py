@@ -1,7 +1,5 @@
 """`sightline journeys record`."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

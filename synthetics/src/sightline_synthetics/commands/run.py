@@ -1,11 +1,10 @@
 """`sightline journeys run`."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys
 import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -23,14 +22,12 @@ from sightline_core.formats.report import Report
 from sightline_core.json_output import dumps, envelope
 from sightline_core.shutdown import handle_signals
 from sightline_synthetics import reports
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.commands import options
 from sightline_synthetics.results import RunResult, Verdict
 from sightline_synthetics.settings import RunSettings
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
 
 

@@ -1,7 +1,5 @@
 """`sightline journeys serve`."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

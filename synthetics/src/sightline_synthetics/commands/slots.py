@@ -1,7 +1,5 @@
 """`sightline journeys slots`."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from contextlib import closing

@@ -1,10 +1,9 @@
 """Compiles what a journey does to a page."""
 
-from __future__ import annotations
-
 import ast
 import math
 import re
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_datadog.checks.browser_steps import MAX_WAIT_S, MODIFIERS
@@ -12,8 +11,6 @@ from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
 from sightline_synthetics.datadog_tests.variables import VARIABLE
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_synthetics.datadog_tests.events import Call
     from sightline_synthetics.datadog_tests.step_builder import Draft
 

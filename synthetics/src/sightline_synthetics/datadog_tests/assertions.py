@@ -4,8 +4,6 @@ JavaScript is the last resort, because a site's Content-Security-Policy can forb
 title become conditions of XPath on the root element, which is present only if they hold.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import TYPE_CHECKING

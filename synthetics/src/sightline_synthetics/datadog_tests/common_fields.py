@@ -1,7 +1,5 @@
 """The fields that all compiled tests have: name, message, tags, schedule and the rule of the alert."""
 
-from __future__ import annotations
-
 import ipaddress
 import json
 from dataclasses import replace

@@ -1,12 +1,11 @@
 """Compiles a journey or a probe, and checks the test as `sightline datadog check` would."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
 from sightline_datadog.checks import check as check_documents
 from sightline_datadog.documents import Document, Kind
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.datadog_tests.journey_tests import compile_journey
 from sightline_synthetics.datadog_tests.model import Compiled, Destination, Fidelity, unsupported
 from sightline_synthetics.datadog_tests.probe_tests import compile_probe
@@ -15,7 +14,6 @@ from sightline_synthetics.probes.model import Probe
 from sightline_synthetics.results import Verdict
 
 if TYPE_CHECKING:
-    from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
 
 OBSERVER = "sightline_synthetics.datadog_tests.observer:Observer"

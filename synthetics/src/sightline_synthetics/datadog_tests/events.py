@@ -1,13 +1,11 @@
 """What a journey did in one run. It has secrets, and never leaves the browser's worker process."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     import ast
-    from collections.abc import Mapping
 
     from sightline_synthetics.datadog_tests.locators import Element
 

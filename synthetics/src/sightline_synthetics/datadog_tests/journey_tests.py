@@ -1,9 +1,8 @@
 """Makes a browser test or a multistep API test of a journey's recorded steps."""
 
-from __future__ import annotations
-
 import math
 import re
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.checks.browser_steps import MAX_WAIT_S
@@ -19,8 +18,6 @@ from sightline_synthetics.datadog_tests.model import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_synthetics.journeys.model import Journey
 
 _DEVICES = ((600, "mobile_small"), (1100, "tablet"), (math.inf, "laptop_large"))

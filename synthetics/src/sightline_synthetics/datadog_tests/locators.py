@@ -1,13 +1,11 @@
 """Finds a CSS selector or an XPath that matches exactly the elements of a locator in the live page."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
 from functools import cache
 from importlib.resources import files
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from playwright.sync_api import Error
+from playwright.sync_api import Error, Locator
 
 from sightline_synthetics.datadog_tests.selector_candidates import (
     Candidate,
@@ -15,9 +13,6 @@ from sightline_synthetics.datadog_tests.selector_candidates import (
     list_texts,
     split_selector,
 )
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator
 
 _TRIES = 3
 

@@ -1,14 +1,11 @@
 """What a compilation returns: a test, and how faithful each of its steps is."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_synthetics.results import RunResult
 
 Json = dict[str, Any]

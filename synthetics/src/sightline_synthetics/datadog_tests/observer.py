@@ -1,7 +1,5 @@
 """Records what a journey does, in the browser's worker process, by wrapping the public methods of Playwright."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import inspect
@@ -109,7 +107,7 @@ class Observer:
             self._busy = True
             try:
                 return record(name, lambda: method(*args, **kwargs), args, kwargs, where=where)
-            except (Error, AssertionError):
+            except Error, AssertionError:
                 why = "it failed and the journey went on; it is left out"
                 self._events.append(Unseen(what=name, why=why, **where))
                 raise

@@ -1,7 +1,5 @@
 """Makes an API test of a probe. The probe is not run: it says all that it does."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Parses and traces a journey's Python, for what Playwright's calls do not show: constants, branches and `assert`."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import sys

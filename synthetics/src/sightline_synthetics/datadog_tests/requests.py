@@ -1,10 +1,9 @@
 """Compiles the requests of `page.request`, and Python's `assert` about their responses."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
@@ -14,8 +13,6 @@ from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.request import guess_type
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_synthetics.datadog_tests.events import Assert, Request, ResponsePart
     from sightline_synthetics.datadog_tests.step_builder import Draft
 

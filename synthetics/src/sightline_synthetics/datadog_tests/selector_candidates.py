@@ -3,8 +3,6 @@
 They are only candidates: ARIA roles and names depend on more than XPath can see. `locators` tries them in the page.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

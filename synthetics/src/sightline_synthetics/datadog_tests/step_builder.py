@@ -1,7 +1,5 @@
 """Collects the steps that one call becomes, and the reasons why they are not exact."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Turns the events of one run into Datadog's steps, and says of each event how exact that is."""
 
-from __future__ import annotations
-
 import functools
 import json
 import math

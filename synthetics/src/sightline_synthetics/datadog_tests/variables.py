@@ -1,8 +1,7 @@
 """Turns the texts of one run into texts that are right for every run: constants and variables."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import unquote, urlsplit
@@ -11,8 +10,6 @@ from sightline_datadog.references import references
 from sightline_synthetics.datadog_tests.model import UnsupportedError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_synthetics.datadog_tests.python_trace import Source
 
 VARIABLE = re.compile(r"\{\{ ([A-Z0-9_]+) \}\}")

@@ -1,7 +1,5 @@
 """Writes XPath 1.0: literals, comparisons of text, and simple CSS selectors."""
 
-from __future__ import annotations
-
 import re
 
 _CSS_TOKEN = re.compile(

@@ -1,7 +1,5 @@
 """What a spool has not sent, for the operator."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Iterator

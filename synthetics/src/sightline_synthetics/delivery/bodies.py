@@ -1,8 +1,7 @@
 """Turns results into the bodies of Datadog's intake."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -21,8 +20,6 @@ from sightline_telemetry.signals import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_synthetics.check_model import Check
 
 SERVICE = "journeys"

@@ -1,7 +1,5 @@
 """The requests that send results to the intake of Datadog or the local backend."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,11 +1,11 @@
 """Queues results and sends them to the intake."""
 
-from __future__ import annotations
-
 import threading
 import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_datadog.settings import resolve
@@ -16,17 +16,14 @@ from sightline_synthetics.delivery.report import FlushReport, Tally
 from sightline_synthetics.delivery.sender import Sender
 from sightline_synthetics.delivery.spool import MAX_BYTES
 from sightline_synthetics.delivery.spool_fallback import Storage
+from sightline_synthetics.results import Cause, RunResult
 from sightline_synthetics.run_metrics import Health, find_max_silence
 from sightline_telemetry.settings import from_env
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
     from sightline_synthetics.check_model import Check
-    from sightline_synthetics.results import Cause, RunResult
 
-    History = Callable[[str, str], Sequence[Cause] | None]
+type History = Callable[[str, str], Sequence[Cause] | None]
 
 _FINAL_LOCK_TIMEOUT_S = 5
 _UNSENT = frozenset({State.WAITING, State.SENDING})

@@ -1,8 +1,7 @@
 """Empties spools into the intake: in which order, in which batches, and when to try again."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any
@@ -12,8 +11,6 @@ from sightline_datadog.intake import Answer, SendResult
 from sightline_synthetics.delivery.items import Item, Kind, State
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_synthetics.delivery.intake import IntakeClient
     from sightline_synthetics.delivery.spool import Spool
 

@@ -1,7 +1,5 @@
 """The SQLite store of the items that wait for the intake, and of those that stay local."""
 
-from __future__ import annotations
-
 import secrets
 import sqlite3
 import threading

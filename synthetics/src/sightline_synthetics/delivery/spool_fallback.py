@@ -1,7 +1,5 @@
 """A spool in a file, with one in memory for the times when the file fails."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import sqlite3

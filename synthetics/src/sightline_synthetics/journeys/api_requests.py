@@ -1,24 +1,19 @@
 """Traces and watches a journey's own HTTP requests (`page.request`), which do not go through the browser."""
 
-from __future__ import annotations
-
 import re
 import time
+from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urljoin
 
-from playwright.sync_api import APIRequestContext
+from playwright.sync_api import APIRequestContext, APIResponse, Request
 from playwright.sync_api import Error as PlaywrightError
 
 from sightline_core.http_client import find_origin
 from sightline_synthetics.journeys.observations import Role
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from playwright.sync_api import APIResponse, Request
-
     from sightline_synthetics.journeys.visit import BrowserVisit
 
 _METHODS = ("get", "head", "post", "put", "patch", "delete")

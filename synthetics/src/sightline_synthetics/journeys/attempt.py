@@ -1,14 +1,15 @@
 """One try of a journey, in the worker: reports what it sees, and finds out why it failed."""
 
-from __future__ import annotations
-
 import os
 import pkgutil
 import time
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 from urllib.parse import unquote, urlsplit
+
+from playwright.sync_api import BrowserContext
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import without_credentials
@@ -17,6 +18,7 @@ from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
+from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.journeys.trace_headers import Origins
@@ -28,13 +30,8 @@ from sightline_synthetics.results import STOPPED, Cause
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from playwright.sync_api import BrowserContext
-
     from sightline_synthetics.journeys.browser_monitor import Session
     from sightline_synthetics.journeys.discovery import JourneyFiles
-    from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 
 REPORT_EVERY_S = 1.0

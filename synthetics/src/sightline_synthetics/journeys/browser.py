@@ -1,7 +1,5 @@
 """Finds the browser, chooses its options and its folder, and kills it."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import os

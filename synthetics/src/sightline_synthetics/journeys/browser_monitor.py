@@ -1,14 +1,23 @@
 """Watches the browsers and contexts of a worker, whoever opens them: Sightline, pytest-playwright or a fixture."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from typing import TYPE_CHECKING, Any, get_type_hints
 from urllib.parse import unquote, urlsplit
 
-from playwright.sync_api import APIRequest, Browser, BrowserContext, BrowserType, Error, Locator, Page, sync_playwright
+from playwright.sync_api import (
+    APIRequest,
+    APIRequestContext,
+    Browser,
+    BrowserContext,
+    BrowserType,
+    Error,
+    Locator,
+    Page,
+    sync_playwright,
+)
 
 from sightline_core.http_client import Tls, find_origin
 from sightline_core.outputs.urls import remove_login
@@ -27,9 +36,6 @@ from sightline_synthetics.journeys.trace_headers import HeaderInjection, Origins
 from sightline_synthetics.journeys.worker_messages import Channel, Launched
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from playwright.sync_api import APIRequestContext
     from playwright.sync_api._generated import Tracing
 
     from sightline_synthetics.journeys.model import Journey

@@ -1,25 +1,22 @@
 """Saves the evidence of a failed try. Secrets are redacted before anything is written there."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from typing import TYPE_CHECKING
+
+from playwright.sync_api import Page
 
 from sightline_core.state_folders import create_state_folder
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.playwright_traces import Trace
+from sightline_synthetics.secret_values import Redactor
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Page
-
     from sightline_synthetics.journeys.browser_monitor import Session
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Watchdog
-    from sightline_synthetics.secret_values import Redactor
 
 TRACE_TIMEOUT_S = 15.0
 SCREENSHOT_TIMEOUT_S = 4.0

@@ -3,18 +3,17 @@
 It also distinguishes an exception on the site's data, such as `int("NaN")`, from a mistake in the journey's own data.
 """
 
-from __future__ import annotations
-
 import dis
 import inspect
 import os
 import re
 import time
+from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from playwright.sync_api import Locator
+from playwright.sync_api import Locator, Page
 
 from sightline_synthetics.journeys import failures
 from sightline_synthetics.journeys.failures import find_call
@@ -23,9 +22,6 @@ from sightline_synthetics.journeys.verdicts import explain_by_runner
 
 if TYPE_CHECKING:
     import asyncio
-    from collections.abc import Iterable
-
-    from playwright.sync_api import Page
 
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.visit import BrowserVisit

@@ -1,7 +1,5 @@
 """Finds the functions with `@journey` in a directory. A failure concerns only its own file."""
 
-from __future__ import annotations
-
 import inspect
 import signal
 import threading

@@ -1,7 +1,5 @@
 """Where the evidence of failures is kept, and for how long."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import time

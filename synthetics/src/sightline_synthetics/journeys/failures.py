@@ -1,7 +1,5 @@
 """Reads the exceptions of journeys: their kind, their element, and a short message."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

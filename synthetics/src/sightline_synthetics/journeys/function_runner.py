@@ -1,16 +1,15 @@
 """Runs a function with `@journey`, in a warm browser and a fresh context, and caches its login."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import sys
 import time
 from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import Browser, expect, sync_playwright
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
@@ -19,17 +18,13 @@ from sightline_synthetics.journeys.attempt import FROZEN, Attempt
 from sightline_synthetics.journeys.browser import require_device
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
+from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.journeys.visit import MIN_WAIT_S, WAIT_SHARE
+from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
-    from playwright.sync_api import Browser
-
     from sightline_synthetics.journeys.browser_monitor import Session
-    from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.watchdog import Watchdog
-    from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 
 
 START_TIMEOUT_S = 30.0

@@ -1,9 +1,10 @@
 """Journeys, and what their code can use."""
 
-from __future__ import annotations
-
 import inspect
 import math
+from annotationlib import Format
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol
@@ -15,9 +16,6 @@ from sightline_synthetics.check_model import Check
 from sightline_synthetics.results import Cause, RunResult, StepResult, Verdict
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from contextlib import AbstractContextManager
-
     from playwright.sync_api import BrowserContext, Page
 
 __all__ = ["Cause", "Journey", "RunResult", "StepResult", "Verdict", "Visit", "journey"]
@@ -203,6 +201,11 @@ def journey(
     return declare
 
 
+def read_parameters(function: Callable[..., object]) -> Mapping[str, inspect.Parameter]:
+    """Return the parameters of a user's function, whose annotations may name types that it never imports."""
+    return inspect.signature(function, annotation_format=Format.STRING).parameters
+
+
 def list_fixtures(function: Callable[..., object]) -> list[str]:
     """Return what a function gets for its parameters, in their order. A single one of any other name is the visit.
 
@@ -214,7 +217,7 @@ def list_fixtures(function: Callable[..., object]) -> list[str]:
         raise TypeError(f"`{name}` is async or has `yield`; write a plain function with `playwright.sync_api`")
     required = [
         parameter.name
-        for parameter in inspect.signature(function).parameters.values()
+        for parameter in read_parameters(function).values()
         if parameter.default is parameter.empty and parameter.kind is not parameter.VAR_KEYWORD
     ]
     if len(required) == 1 and required[0] not in {*FIXTURES, *UNSUPPORTED_FIXTURES}:

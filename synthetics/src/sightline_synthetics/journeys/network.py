@@ -1,26 +1,20 @@
 """Watches the requests of a browser context: error answers, and the time spent waiting for answers."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import deque
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from playwright.sync_api import BrowserContext, ConsoleMessage, Request, Response, WebError
 from playwright.sync_api import Error as PlaywrightError
 
 from sightline_core.http_client import find_origin
 from sightline_synthetics.journeys.failures import RUNNER_NETWORK
 from sightline_synthetics.journeys.observations import ErrorAnswer, Role
 from sightline_synthetics.journeys.trace_headers import Origins, make_listener
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from playwright.sync_api import BrowserContext, ConsoleMessage, Request, Response, WebError
-
 
 _MAX_ERRORS = 20
 """Kept for each role and class of status, so that missing images cannot hide a server error."""

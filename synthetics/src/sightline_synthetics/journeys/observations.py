@@ -1,7 +1,5 @@
 """What the runner saw in one try of a journey. `verdicts` evaluates it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

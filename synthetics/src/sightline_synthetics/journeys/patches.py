@@ -1,7 +1,5 @@
 """Replaces functions of libraries for the life of a worker."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from typing import Any

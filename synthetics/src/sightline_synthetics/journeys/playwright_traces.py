@@ -3,8 +3,6 @@
 A trace is a ZIP file: `*.trace` and `*.network` have a JSON event on each line, `resources/` has the bodies.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

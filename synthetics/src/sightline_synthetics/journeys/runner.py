@@ -1,9 +1,8 @@
 """Runs a journey: one try, a second one in a fresh browser if the first is inconclusive, and the verdict."""
 
-from __future__ import annotations
-
 import time
 import uuid
+from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -13,16 +12,14 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_credentials
 from sightline_synthetics.journeys import browser, verdicts
 from sightline_synthetics.journeys.evidence_folder import EvidenceStore
+from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
+from sightline_synthetics.journeys.verdicts import TryVerdict
 from sightline_synthetics.journeys.worker_messages import NOT_RECORDED, Done, StepBegan, TryRequest
 from sightline_synthetics.journeys.worker_pool import Setup, WorkerLostError, WorkerPool, WorkerProcess
 from sightline_synthetics.results import Cause, RunResult, StepResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_synthetics.journeys.model import Journey
-    from sightline_synthetics.journeys.verdicts import TryVerdict
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
     from sightline_telemetry.tracing import SpanHandle

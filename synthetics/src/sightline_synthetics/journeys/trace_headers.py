@@ -6,10 +6,9 @@ requests itself, which hides a broken CORS policy. The session is the browser's,
 request of a popup, and service workers.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
@@ -19,8 +18,6 @@ from urllib.parse import urlsplit
 from sightline_core.http_client import find_origin
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
     from playwright.sync_api import CDPSession
 
 

@@ -4,8 +4,6 @@ A runner that is suspended or overloaded is excused for a timeout, unless the pa
 A run that never visited the target says nothing about it, whether or not its assertions passed.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role

@@ -1,13 +1,12 @@
 """The `Visit` that a journey gets: its steps, their time limits, and its secrets."""
 
-from __future__ import annotations
-
 import os
 import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
-from playwright.sync_api import expect
+from playwright.sync_api import BrowserContext, Page, expect
 
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
@@ -17,10 +16,6 @@ from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import Redactor, read_secret
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from playwright.sync_api import BrowserContext, Page
-
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 

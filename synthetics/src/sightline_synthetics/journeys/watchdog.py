@@ -6,8 +6,6 @@ Stalls, in which the runner's processes were stopped or waited for a CPU, extend
 runner's fault, because a page in an endless loop waits for a CPU, too.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import math
@@ -113,7 +111,7 @@ def _read_delay(pid: int) -> float:
     """Return for how many seconds the main thread of a process has waited for a CPU; 0 except on Linux."""
     try:
         return int(Path(f"/proc/{pid}/schedstat").read_bytes().split()[1]) / 1e9
-    except (OSError, IndexError, ValueError):
+    except OSError, IndexError, ValueError:
         return 0.0
 
 

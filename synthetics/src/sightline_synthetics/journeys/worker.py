@@ -3,8 +3,6 @@
 Journeys run here and not in the runner, so that whatever they or the browser do can be killed.
 """
 
-from __future__ import annotations
-
 import gc
 import http.client
 import os

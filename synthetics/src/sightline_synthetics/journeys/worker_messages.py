@@ -4,25 +4,23 @@ The runner sends a `TryRequest`. The worker answers with any number of `Observat
 replies with headers) and `StepResult`, and then `Done`. It answers `Collect` with `Collected`, and ends after `None`.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn
 
 import psutil
 
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import kill_processes
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
     from multiprocessing.connection import Connection
-    from pathlib import Path
 
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.errors import SightlineError
     from sightline_synthetics.journeys.model import Journey, Suite
 
 
@@ -118,7 +116,7 @@ class Channel:
         """Wait for the runner's next message."""
         try:
             return self._connection.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self.exit()
 
     def ask(self, message: object) -> Any:

@@ -1,7 +1,5 @@
 """The runner's side of the workers: starts them, keeps them warm, and kills them."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import socket

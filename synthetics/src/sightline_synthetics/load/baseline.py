@@ -1,7 +1,5 @@
 """Compares a run with the report of an earlier one: each figure gets a limit that allows for the noise of both."""
 
-from __future__ import annotations
-
 import json
 import math
 from dataclasses import dataclass

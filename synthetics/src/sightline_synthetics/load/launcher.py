@@ -1,7 +1,5 @@
 """Prepares the start of locust: what is checked before, its command line and its environment."""
 
-from __future__ import annotations
-
 import socket
 import sys
 import time

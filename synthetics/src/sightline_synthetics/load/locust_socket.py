@@ -4,8 +4,6 @@ A message has one of: `ready` (signals are handled from now on), `within` (secon
 null), `code` and `output` (the verdict), `error` (the fields of a `SightlineError`).
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import MutableMapping

@@ -1,7 +1,5 @@
 """What a run measures, in bounded memory. Each worker sends what is new, and the master adds it up."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Starts visits when they are due, however slow the target is, and counts those that no user was free for."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

@@ -5,8 +5,6 @@ from sightline_synthetics.load.plugin import configure, create_key
 configure(rate=20, thresholds=["GET /tickets: p95 <= 300ms"])
 """
 
-from __future__ import annotations
-
 import itertools
 import secrets
 import sys

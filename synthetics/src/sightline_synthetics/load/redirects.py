@@ -1,7 +1,5 @@
 """Tells a redirect that is a part of a page or an action from one that kept a request from its page."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from urllib.parse import ParseResult, parse_qsl, unquote, urlparse

@@ -1,7 +1,5 @@
 """The report of a load test as JSON, from which the other forms are made, and as text."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict
 from datetime import UTC, datetime
@@ -14,11 +12,10 @@ from sightline_core.quantities import count_of
 from sightline_synthetics.load.measurements import Timings
 from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.thresholds import RequestsResult, format_ms
-from sightline_synthetics.load.verdict import check_overall
+from sightline_synthetics.load.verdict import Run, Verdict, check_overall
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
-    from sightline_synthetics.load.verdict import Run, Verdict
     from sightline_synthetics.load.visit_ledger import Totals
 
 _SHOWN_ENDPOINTS = 30

@@ -1,10 +1,9 @@
 """Writes the reports of a run to a directory: a self-contained HTML page, JSON and CSV."""
 
-from __future__ import annotations
-
 import csv
 import io
 import os
+from collections.abc import Iterable, Mapping, Sequence
 from html import escape
 from itertools import groupby
 from pathlib import Path
@@ -16,16 +15,12 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_synthetics.load import report
 from sightline_synthetics.load.report import describe_load, list_checks, name_result
-from sightline_synthetics.load.thresholds import P95, find_strictest, format_ms
-from sightline_synthetics.load.verdict import check_overall
+from sightline_synthetics.load.thresholds import P95, Limit, find_strictest, format_ms
+from sightline_synthetics.load.verdict import Run, Verdict, check_overall
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
     from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.thresholds import Limit
-    from sightline_synthetics.load.verdict import Run, Verdict
 
 FILES = ("report.html", "report.json", "endpoints.csv", "timeline.csv")
 _ENDPOINT = (

@@ -1,7 +1,5 @@
 """RunHeaders the requests of a run: a trace context, the run's ID as baggage, and the traffic token."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import MutableMapping
 from dataclasses import dataclass

@@ -1,8 +1,7 @@
 """The settings of a load test, passed to locust and its workers as environment variables."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,8 +15,6 @@ from sightline_synthetics.load.thresholds import FAIL_RATIO, P95, Limit, parse_l
 from sightline_synthetics.load.visits import Mix
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
     from sightline_telemetry.traffic_tokens import TrafficKind
 
 PREFIX = "SIGHTLINE_LOAD_"
@@ -189,24 +186,24 @@ class LoadSettings:
         return replace(self, places={**self.places, **dict.fromkeys(changed, where)}, **{name: read})
 
 
-_KINDS = {item.name: str(item.type) for item in fields(LoadSettings) if item.name != "places"}
+_KINDS = {item.name: item.type for item in fields(LoadSettings) if item.name != "places"}
 
 
 def _write(value: object) -> str:
     return "\n".join(map(str, value)) if isinstance(value, tuple | list) else str(value)
 
 
-def _read(name: str, kind: str, text: str) -> Any:
+def _read(name: str, kind: object, text: str) -> Any:
     """Return the value of a setting; the message of a `ValueError` is what would be valid."""
     if name == "slo_vars" and any(line.find("=") < 1 for line in text.splitlines()):
         raise ValueError("NAME=VALUE")
     if name == "allowed_redirects" and any(ARROW not in line.strip() for line in text.splitlines()):
         raise ValueError("ENDPOINT -> DESTINATION, such as `GET /latest -> /posts/*`")
-    if kind.startswith("tuple"):
+    if kind == tuple[str, ...]:
         return tuple(line.strip() for line in text.split("\n") if line.strip())
-    if kind == "bool":
+    if kind is bool:
         return text.lower() in {"true", "1"}
-    if kind != "str":
+    if kind is not str:
         return _read_number(name, kind, text)
     if name in _CHOICES and text not in _CHOICES[name]:
         raise ValueError(f"one of {', '.join(_CHOICES[name])}")
@@ -215,14 +212,14 @@ def _read(name: str, kind: str, text: str) -> Any:
     return text
 
 
-def _read_number(name: str, kind: str, text: str) -> float:
+def _read_number(name: str, kind: object, text: str) -> float:
     if name in {"duration", "stop_timeout", "abort_after", "warm_up"}:
         seconds = parse_duration(text, _DURATION)
         if seconds is None:
             raise ValueError("a duration such as 90s, 10m or 1h30m")
         return float(seconds)
     try:
-        number = int(text) if kind == "int" else float(text)
+        number = int(text) if kind is int else float(text)
     except ValueError:
         number = math.nan
     if name == "seed" and isinstance(number, int):
@@ -230,5 +227,5 @@ def _read_number(name: str, kind: str, text: str) -> float:
     maximum = 1 if name in _SHARES else _MAX_NUMBER if name == "rate" else math.inf
     if not 0 <= number <= maximum or number == math.inf:
         bounds = "of 0 or more" if maximum == math.inf else f"from 0 to {maximum}"
-        raise ValueError(f"a whole number {bounds}" if kind == "int" else f"a number {bounds}")
+        raise ValueError(f"a whole number {bounds}" if kind is int else f"a number {bounds}")
     return number

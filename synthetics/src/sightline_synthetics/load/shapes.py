@@ -1,7 +1,5 @@
 """The rate of visits over the time of a run."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

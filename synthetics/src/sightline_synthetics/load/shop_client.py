@@ -1,7 +1,5 @@
 """Client of the shop's JSON API."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -33,7 +31,7 @@ class Response:
         """Parse a response; `traceparent` is the header of the request."""
         try:
             body = json.loads(text or "{}")
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             body = {}
         parts = traceparent.split("-")
         return cls(status, body if isinstance(body, dict) else {}, parts[1] if len(parts) == 4 else "")

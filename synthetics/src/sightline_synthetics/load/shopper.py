@@ -1,7 +1,5 @@
 """Makes planned visits and records them in the ledger."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol

@@ -1,7 +1,5 @@
 """Makes thresholds of the SLOs that count requests, and applies them to the endpoints that each SLO covers."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

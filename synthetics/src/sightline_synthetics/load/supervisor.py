@@ -1,7 +1,5 @@
 """Runs locust in a process group of its own, and sees to it that the group ends."""
 
-from __future__ import annotations
-
 import json
 import math
 import os

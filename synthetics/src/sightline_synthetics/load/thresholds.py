@@ -1,9 +1,8 @@
 """The thresholds of a load test: limits such as `fail_ratio <= 1%` or `GET /cart: p95 <= 300ms`."""
 
-from __future__ import annotations
-
 import math
 import re
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -12,8 +11,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.suggestions import KnownNames, suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_synthetics.load.measurements import Tally, Timings
 
 EACH = "*"

@@ -1,7 +1,5 @@
 """The course of a run, in a limited number of intervals."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

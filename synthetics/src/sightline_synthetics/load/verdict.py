@@ -1,7 +1,5 @@
 """Decides whether a run passed, and says why not and what to do."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 from itertools import groupby
@@ -9,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
-from sightline_synthetics.load.measurements import SETUP, WARM_UP
+from sightline_synthetics.load.measurements import SETUP, WARM_UP, Tally
 from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import (
@@ -25,7 +23,6 @@ from sightline_synthetics.load.thresholds import (
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline
-    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
     from sightline_synthetics.load.visit_ledger import Totals
 

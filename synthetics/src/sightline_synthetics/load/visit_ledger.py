@@ -4,8 +4,6 @@ Each line is written by one `write` to a file opened for appending, so that a ki
 reader counts incomplete lines (from a full disk) and ignores them.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable, Iterable
@@ -115,7 +113,7 @@ def add_up(lines: Iterable[str]) -> Totals:
             entry = json.loads(line)
             fact = Fact(entry["fact"])
             valid = fact is not Fact.ORDER or isinstance(entry.get("total"), int)
-        except (ValueError, KeyError, TypeError, RecursionError):
+        except ValueError, KeyError, TypeError, RecursionError:
             valid = False
         if not valid:
             result.torn_lines += 1

@@ -3,8 +3,6 @@
 So visit 17 of seed 7 is the same in every run, whichever user makes it.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass
 from enum import StrEnum

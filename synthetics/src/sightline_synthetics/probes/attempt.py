@@ -1,8 +1,7 @@
 """The state of one try of a probe: its time, its steps and its secrets."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
@@ -13,8 +12,6 @@ from sightline_synthetics.results import Reason, StepResult
 from sightline_synthetics.secret_values import MissingSecretError, Redactor, read_secret
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
     from sightline_synthetics.probes.deadline import Deadline
     from sightline_synthetics.telemetry import Recorder
 

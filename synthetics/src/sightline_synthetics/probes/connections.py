@@ -1,10 +1,10 @@
 """Opens a new connection within the budget of a try. Its steps are `resolve`, `connect` and `handshake`."""
 
-from __future__ import annotations
-
 import socket
+import ssl
 import threading
 from concurrent.futures import Future
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
@@ -18,9 +18,6 @@ from sightline_synthetics.probes.value_parsers import is_ip_address
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
-    import ssl
-    from pathlib import Path
-
     from sightline_synthetics.probes.attempt import Attempt
 
 _Address = tuple[Any, ...]

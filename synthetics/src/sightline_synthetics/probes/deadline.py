@@ -1,7 +1,5 @@
 """The budget of a try, which holds against a server that sends a byte now and then."""
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

@@ -1,7 +1,5 @@
 """Runs a DNS probe."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import TYPE_CHECKING, Any
 

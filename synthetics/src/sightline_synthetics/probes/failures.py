@@ -1,7 +1,5 @@
 """Why a try of a probe ends early, and whose fault an error of the network is."""
 
-from __future__ import annotations
-
 import errno
 import ssl
 

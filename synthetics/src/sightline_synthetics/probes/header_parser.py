@@ -3,8 +3,6 @@
 `http.client` takes a 103 for the final answer, refuses over 100 headers, and drops those after a malformed one.
 """
 
-from __future__ import annotations
-
 import re
 from http.client import HTTPException, HTTPMessage, HTTPResponse
 

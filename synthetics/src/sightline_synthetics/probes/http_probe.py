@@ -4,9 +4,10 @@ It speaks over a connection of its own, not by `HttpClient`: a probe times the s
 the status before the body has arrived, and must be able to end a response whose headers never do.
 """
 
-from __future__ import annotations
-
+import socket
+import ssl
 import urllib.request
+from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from http.client import HTTPConnection, HTTPException
 from http.cookiejar import CookieJar, DefaultCookiePolicy
@@ -29,10 +30,6 @@ from sightline_synthetics.results import Reason
 from sightline_telemetry import traffic_tokens
 
 if TYPE_CHECKING:
-    import socket
-    import ssl
-    from collections.abc import Iterator
-
     from sightline_synthetics.probes.attempt import Attempt
 
 MAX_REDIRECTS = 10
@@ -160,5 +157,5 @@ def _convert_errors() -> Iterator[None]:
         ) from None
     except OSError:
         raise
-    except (HTTPException, UnicodeError):
+    except HTTPException, UnicodeError:
         raise ConnectionError("invalid HTTP response") from None

@@ -1,7 +1,5 @@
 """Paths into JSON documents, such as `items[0].name`: the part of JSONPath that names one value."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

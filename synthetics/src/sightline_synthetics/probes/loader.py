@@ -1,13 +1,11 @@
 """Reads the probes in the YAML files of a directory. A mistake affects only its own probe, or its own file."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from bisect import bisect_left
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from sightline_core import files
 from sightline_core.codes import Code
@@ -20,7 +18,6 @@ from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, HttpProbe, Probe, TcpProbe, TlsProbe
 from sightline_synthetics.probes.value_parsers import is_ip_address
 
-T = TypeVar("T")
 _HEADER_NAME = re.compile(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+")
 
 INVALID = Code(
@@ -177,5 +174,5 @@ def _find_files(part: spec.Http | spec.Tls, directory: Path) -> dict[str, Any]:
     }
 
 
-def _as_tuple(value: T | tuple[T, ...]) -> tuple[T, ...]:
+def _as_tuple[T](value: T | tuple[T, ...]) -> tuple[T, ...]:
     return value if isinstance(value, tuple) else (value,)

@@ -1,7 +1,5 @@
 """The types of probes: HTTP, TLS, DNS and TCP, which query a target, and heartbeats, which a job sends."""
 
-from __future__ import annotations
-
 import hmac
 import re
 from collections.abc import Callable, Mapping

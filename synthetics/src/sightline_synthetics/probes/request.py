@@ -1,10 +1,9 @@
 """The request of an HTTP probe, and what remains of it after a redirect."""
 
-from __future__ import annotations
-
 import base64
 import json
 import string
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 from urllib.parse import quote, quote_plus, unquote, urljoin, urlsplit
@@ -16,8 +15,6 @@ from sightline_synthetics.probes.model import SECRET, HttpProbe, fill_secrets
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_synthetics.probes.attempt import Attempt
 
 _KEPT_IN_URLS = "%/:?@!$&'()*+,;=[]#"
@@ -110,7 +107,7 @@ def guess_type(body: str) -> str:
     """Return the `Content-Type` of a body for which the probe names none."""
     try:
         json.loads(SECRET.sub("0", body))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return "text/plain; charset=utf-8"
     return "application/json"
 

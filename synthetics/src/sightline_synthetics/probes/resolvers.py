@@ -1,7 +1,5 @@
 """Asks DNS servers."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Sequence

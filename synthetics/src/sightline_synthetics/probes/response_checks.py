@@ -1,13 +1,12 @@
 """Decodes a response as a browser does, and compares its headers and body with what a probe expects."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import re
 import signal
 import subprocess
 import sys
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_synthetics.probes.json_paths import MISSING, find_value
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_core.http_client import Response
     from sightline_synthetics.probes.model import HttpProbe
 
@@ -72,7 +69,7 @@ def _check_json(probe: HttpProbe, data: bytes, text: str, quote: Callable[[str],
             document = json.loads(data)  # JSON is Unicode, also where a server's default says otherwise
         except UnicodeError:
             document = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise blame_target(Reason.CONTENT, f"the body is not JSON: {quote(text) or 'it is empty'}") from None
     for path, wanted in probe.json_values.items():
         actual = find_value(document, path)

@@ -1,10 +1,9 @@
 """Runs probes, and gives each run its cause."""
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
@@ -20,8 +19,6 @@ from sightline_synthetics.probes.tls_probe import check_tls
 from sightline_synthetics.results import STOPPED, Cause, Reason, RunResult, StepResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
 

@@ -1,7 +1,5 @@
 """The format of files of probes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import field

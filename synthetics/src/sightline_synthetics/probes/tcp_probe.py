@@ -1,7 +1,6 @@
 """Runs a TCP probe."""
 
-from __future__ import annotations
-
+import socket
 from typing import TYPE_CHECKING
 
 from sightline_synthetics.probes.connections import connect, split_address
@@ -10,8 +9,6 @@ from sightline_synthetics.probes.model import TcpProbe, fill_secrets, join_addre
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
-    import socket
-
     from sightline_synthetics.probes.attempt import Attempt
 
 MAX_REPLY_BYTES = 64 * 1024

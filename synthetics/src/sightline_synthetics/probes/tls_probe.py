@@ -1,7 +1,5 @@
 """Runs a TLS probe."""
 
-from __future__ import annotations
-
 import ssl
 from typing import TYPE_CHECKING, Any
 
@@ -41,7 +39,7 @@ def check_tls(probe: TlsProbe, target: str, attempt: Attempt, now: float) -> Non
 
 
 def _list_chain(connection: Any) -> list[dict[str, Any]]:
-    # Python has the chain since 3.10, but a public method only since 3.13.
+    # The public method returns the certificates undecoded.
     return [certificate.get_info() for certificate in connection._sslobj.get_verified_chain()]  # noqa: SLF001 - see above
 
 

@@ -1,7 +1,5 @@
 """Parses the single values in files of probes. Each function raises `ParseError`."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Runs Playwright's recorder, `playwright codegen`."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import signal

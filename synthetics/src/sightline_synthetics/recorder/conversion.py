@@ -4,8 +4,6 @@ The recorder does not write that a click has loaded a page. So a step ends with 
 assertions after it: an address, a link, a button, the key Enter, or a popup.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import io

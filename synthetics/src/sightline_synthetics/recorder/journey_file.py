@@ -1,7 +1,5 @@
 """Finds the file for a recorded journey, and writes it without replacing another."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from itertools import count

@@ -1,7 +1,5 @@
 """Replaces what was typed into password-like fields by references to secrets."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Reads a script of `playwright codegen`, without running it."""
 
-from __future__ import annotations
-
 import ast
 import re
 from dataclasses import dataclass, field
@@ -114,7 +112,7 @@ def _read_options(script: Script, options: list[tuple[Any, ast.expr]]) -> None:
             if name in _KEPT_OPTIONS:
                 script.options[name] = ast.literal_eval(value)
                 continue
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             pass
         script.notes.append(f"the option `{name}` was left out; see `login`, `ca_file` and `context` of `@journey`")
 

@@ -1,23 +1,20 @@
 """Loads what a runner schedules. What cannot run is reported, and stops only itself."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_synthetics.catalog import load_catalog, select_checks
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.schedule.maintenance import load_maintenance
+from sightline_synthetics.schedule.windows import Window
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
     from sightline_core.console import Console
-    from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
-    from sightline_synthetics.schedule.windows import Window
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,5 @@
 """The database of the schedule: its tables, its version and its clock."""
 
-from __future__ import annotations
-
 import sqlite3
 import time
 from collections.abc import Iterator
@@ -77,7 +75,7 @@ def parse_url(given: str, state: Path) -> sql.URL:
         return sql.URL.create("sqlite", database=str(state / FILE))
     try:
         url = sql.make_url(given.strip())
-    except (ArgumentError, ValueError):
+    except ArgumentError, ValueError:
         raise SightlineError("invalid URL of the database", help=_URL_HELP) from None
     if url.drivername == "sqlite" and url.database not in {None, "", ":memory:"}:
         return url

@@ -1,7 +1,5 @@
 """The HTTP server of a runner: `/healthz` and `/heartbeats/NAME`."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 from functools import partial
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """The beats of heartbeat probes, in the database of the schedule."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

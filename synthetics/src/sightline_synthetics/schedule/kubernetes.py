@@ -1,7 +1,5 @@
 """The Kubernetes objects of a runner, and the files that go into its ConfigMap."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,15 +1,16 @@
 """The process of `sightline journeys serve`: its parts, its signals and its main loop."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading
 import time
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
@@ -29,10 +30,6 @@ from sightline_synthetics.schedule.threads import Service
 from sightline_synthetics.telemetry import recording
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from sightline_core.console import Console
     from sightline_synthetics.schedule.check_loader import Plan, Selection
     from sightline_synthetics.settings import RunSettings
 

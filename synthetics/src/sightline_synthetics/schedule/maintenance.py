@@ -1,7 +1,5 @@
 """Reads and validates `maintenance.yaml`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import os
 import re

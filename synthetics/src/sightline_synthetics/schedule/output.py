@@ -1,7 +1,6 @@
 """The lines that `serve` and `slots` print."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
@@ -10,8 +9,6 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.schedule.slots import Slot, State
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_synthetics.results import RunResult
 
 

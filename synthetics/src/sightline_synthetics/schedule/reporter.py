@@ -1,29 +1,26 @@
 """Passes runs and skipped slots on: to the operator, and to the outbox."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from itertools import groupby
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import log
+from sightline_synthetics.results import RunResult
 from sightline_synthetics.run_metrics import label_run
 from sightline_synthetics.schedule import output
+from sightline_synthetics.schedule.slots import Slot
 from sightline_telemetry.signals import JOURNEY_SKIPPED
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_core.console import Console
     from sightline_synthetics.check_model import Check
     from sightline_synthetics.delivery import Outbox
-    from sightline_synthetics.results import RunResult
     from sightline_synthetics.schedule.database import UnavailableError
-    from sightline_synthetics.schedule.slots import Slot
     from sightline_synthetics.telemetry import Recorder
 
 REPEAT_S = 60

@@ -1,14 +1,13 @@
 """Decides which slots run. It has no timer and starts no thread, so a day can be simulated in seconds."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
-from sightline_synthetics.results import Cause, Verdict
+from sightline_synthetics.results import Cause, RunResult, Verdict
 from sightline_synthetics.run_metrics import Health
 from sightline_synthetics.schedule.database import UnavailableError
 from sightline_synthetics.schedule.slot_table import CLOCK_BACK_S, STILL_RUNNING, Ledger
@@ -16,10 +15,7 @@ from sightline_synthetics.schedule.slots import Slot, State, find_slot
 from sightline_synthetics.schedule.windows import Window, find_window
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
     from sightline_synthetics.check_model import Check
-    from sightline_synthetics.results import RunResult
 
 LEASE_S = 30
 """A lease lasts this much longer than two tries may take, and than its last renewal."""

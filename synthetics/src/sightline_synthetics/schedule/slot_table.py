@@ -1,7 +1,5 @@
 """The table of slots. A slot belongs to the runner that inserts its row."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import fields, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Slots: the times at which a check is due at a location, and what became of each."""
 
-from __future__ import annotations
-
 import hashlib
 import math
 from dataclasses import dataclass

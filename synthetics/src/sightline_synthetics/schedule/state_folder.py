@@ -1,7 +1,5 @@
 """The directory of a runner's state: slots, spool, evidence and logins."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

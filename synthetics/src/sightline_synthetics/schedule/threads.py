@@ -1,7 +1,5 @@
 """The threads of a runner, from its start to its graceful stop."""
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid

@@ -1,7 +1,5 @@
 """APScheduler as a timer: no jitter, which adds up to hours a day, and no job store, which hosts cannot share."""
 
-from __future__ import annotations
-
 import datetime as dt
 import logging
 import time

@@ -1,15 +1,12 @@
 """Maintenance windows: times in which checks do not run."""
 
-from __future__ import annotations
-
 import calendar
 import datetime as dt
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_synthetics.check_model import Check
 
 _MAX_GAP_DAYS = 800

@@ -3,14 +3,13 @@
 Slots, metrics and monitors are keyed by the names given here, so these must not change.
 """
 
-from __future__ import annotations
-
 import hashlib
 import inspect
 import os
 import re
 import sys
 import unicodedata
+from annotationlib import Format
 from collections import defaultdict
 from dataclasses import replace
 from pathlib import Path
@@ -22,7 +21,7 @@ from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.quantities import count_of
 from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
-from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey
+from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey, read_parameters
 from sightline_synthetics.journeys.worker_messages import Collect, Collected
 from sightline_synthetics.library_internals import require_internals
 from sightline_synthetics.secret_values import Redactor, guess_secrets
@@ -147,7 +146,7 @@ class Collection:
 
     def _is_plain(self, item: pytest.Function) -> bool:
         """Whether the test was a journey before pytest collected them, so that its name is in use."""
-        parameters = inspect.signature(item.function).parameters.values()
+        parameters = read_parameters(item.function).values()
         required = {parameter.name for parameter in parameters if parameter.default is parameter.empty}
         at_top = item.path.parent == self._files.directory and not item.cls
         return at_top and bool(required) and required <= set(FIXTURES) and not self._read_parameters(item)
@@ -187,7 +186,7 @@ def _explain_omission(item: pytest.Item) -> str:
 def _uses_playwright(item: pytest.Function) -> bool:
     functions = [item.function, *(fixture.func for fixture in _list_fixtures(item).values())]
     names = {name for function in functions for name in getattr(getattr(function, "__code__", 0), "co_names", ())}
-    asked = {*item.fixturenames} - {"base_url"} | {*inspect.signature(item.function).parameters}
+    asked = {*item.fixturenames} - {"base_url"} | {*read_parameters(item.function)}
     return "sync_playwright" in names or not asked.isdisjoint({"playwright", "browser", "page", "base_url"})
 
 
@@ -205,7 +204,12 @@ def _read_options(item: pytest.Item) -> dict[str, Any]:
     """Return the options of a test's markers; those of the function win over those of its class and file."""
     options: dict[str, Any] = {}
     for mark in item.iter_markers("journey"):
-        options = {**inspect.signature(journey).bind_partial(*mark.args, **mark.kwargs).arguments, **options}
+        options = {
+            **inspect.signature(journey, annotation_format=Format.STRING)
+            .bind_partial(*mark.args, **mark.kwargs)
+            .arguments,
+            **options,
+        }
     return options
 
 

@@ -1,37 +1,32 @@
 """Runs the tests that the runner requests, one at a time and in any order, within one pytest session."""
 
-from __future__ import annotations
-
 import dis
 import inspect
 import signal
 import sys
 import time
+from collections.abc import Callable, Generator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from playwright.sync_api import APIResponse, Response, Route, expect
+from playwright.sync_api import APIResponse, BrowserContext, Response, Route, expect
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.failures import OverBudgetError
+from sightline_synthetics.journeys.model import Suite
+from sightline_synthetics.journeys.observations import ErrorAnswer
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.visit import MIN_WAIT_S
+from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 from sightline_synthetics.pytest_plugin import VISIT
 from sightline_synthetics.suites.collection import is_own_fixture
 from sightline_synthetics.suites.session import SuiteSession
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from pathlib import Path
-
-    from playwright.sync_api import BrowserContext
-
     from sightline_synthetics.journeys.attempt import Attempt
-    from sightline_synthetics.journeys.model import Suite
-    from sightline_synthetics.journeys.observations import ErrorAnswer
     from sightline_synthetics.journeys.watchdog import Watchdog
     from sightline_synthetics.journeys.worker import Worker
-    from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 
 
 SETUP_TIMEOUT_S = 120

@@ -1,7 +1,5 @@
 """Tells which files of a directory are pytest's, without running any."""
 
-from __future__ import annotations
-
 import ast
 import re
 from dataclasses import dataclass
@@ -57,7 +55,7 @@ def read_layout(directory: Path) -> Layout:
 def _is_python(file: Path) -> bool:
     try:
         ast.parse(file.read_bytes())
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return False
     return True
 

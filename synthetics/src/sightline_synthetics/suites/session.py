@@ -1,7 +1,5 @@
 """Starts pytest with a suite's own configuration, but keeps it away from the suite's reports and folders."""
 
-from __future__ import annotations
-
 import glob
 import os
 import sys

@@ -1,19 +1,12 @@
 """Scenarios that the first detector had not seen. Today's was developed with them; `held_out` has the unseen ones."""
 
-from __future__ import annotations
-
 import base64
-from typing import TYPE_CHECKING
+from random import Random
 
 from tests.secops.vault_set.company import PEOPLE, SERVICES, WORKLOADS, list_secrets, make_value
 from tests.secops.vault_set.routine import LEAVER, LEAVES
 from tests.secops.vault_set.scenario import Scenario, collect_into
-from tests.secops.vault_set.world import HOUR, MINUTE
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from tests.secops.vault_set.world import Activity, Client, World
+from tests.secops.vault_set.world import HOUR, MINUTE, Activity, Client, World
 
 SCENARIOS: list[Scenario] = []
 scenario = collect_into(SCENARIOS)

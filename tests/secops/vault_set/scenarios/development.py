@@ -1,9 +1,7 @@
 """The scenarios that may be looked at while the detector is changed."""
 
-from __future__ import annotations
-
 import base64
-from typing import TYPE_CHECKING
+from random import Random
 
 from tests.secops.vault_set.company import (
     PEOPLE,
@@ -19,12 +17,7 @@ from tests.secops.vault_set.company import (
 )
 from tests.secops.vault_set.routine import PLAINTEXT
 from tests.secops.vault_set.scenario import Scenario, collect_into
-from tests.secops.vault_set.world import HOUR, MINUTE
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from tests.secops.vault_set.world import Activity, Client, World
+from tests.secops.vault_set.world import HOUR, MINUTE, Activity, Client, World
 
 SCENARIOS: list[Scenario] = []
 scenario = collect_into(SCENARIOS)

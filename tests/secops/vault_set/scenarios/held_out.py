@@ -1,11 +1,9 @@
 """Held-out scenarios, written without reading or running the detector. Do not tune the detector on them."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time
-from typing import TYPE_CHECKING
+from random import Random
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -21,12 +19,7 @@ from tests.secops.vault_set.company import (
     make_value,
 )
 from tests.secops.vault_set.scenario import Scenario, collect_into
-from tests.secops.vault_set.world import DAY, HOUR, MINUTE
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from tests.secops.vault_set.world import Activity, World
+from tests.secops.vault_set.world import DAY, HOUR, MINUTE, Activity, World
 
 SCENARIOS: list[Scenario] = []
 scenario = collect_into(SCENARIOS)

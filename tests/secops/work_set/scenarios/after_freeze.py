@@ -1,17 +1,10 @@
 """Scenarios that were written without sight of the detector, and then served its development."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from tests.secops.vault_set.company import PEOPLE, SERVICES, list_secrets, make_value
-from tests.secops.work_set.cluster import describe
+from tests.secops.vault_set.world import Activity, World
+from tests.secops.work_set.cluster import Cluster, describe
 from tests.secops.work_set.plan import Plan
 from tests.secops.work_set.routine import APPS, METRICS, NAMESPACES, PIPELINE, RELEASES
-
-if TYPE_CHECKING:
-    from tests.secops.vault_set.world import Activity, World
-    from tests.secops.work_set.cluster import Cluster
 
 PLAN = Plan()
 

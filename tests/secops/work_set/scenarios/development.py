@@ -1,9 +1,5 @@
 """The chores and misuses that may be looked at while the detector is changed."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from tests.secops.vault_set.company import (
     PEOPLE,
     POLICIES,
@@ -15,13 +11,10 @@ from tests.secops.vault_set.company import (
     make_value,
 )
 from tests.secops.vault_set.routine import PLAINTEXT
-from tests.secops.work_set.cluster import describe
+from tests.secops.vault_set.world import Activity, World
+from tests.secops.work_set.cluster import Cluster, describe
 from tests.secops.work_set.plan import Plan
 from tests.secops.work_set.routine import NAMESPACES, PIPELINE
-
-if TYPE_CHECKING:
-    from tests.secops.vault_set.world import Activity, World
-    from tests.secops.work_set.cluster import Cluster
 
 PLAN = Plan()
 

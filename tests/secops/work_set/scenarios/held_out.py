@@ -1,9 +1,5 @@
 """Held out: do not read this while you change the detector."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from tests.secops.vault_set.company import (
     PEOPLE,
     READ,
@@ -17,13 +13,10 @@ from tests.secops.vault_set.company import (
     make_value,
 )
 from tests.secops.vault_set.routine import PLAINTEXT
-from tests.secops.work_set.cluster import describe
+from tests.secops.vault_set.world import Activity, World
+from tests.secops.work_set.cluster import Cluster, describe
 from tests.secops.work_set.plan import Plan
 from tests.secops.work_set.routine import APPS, ISSUER, PIPELINE, RELEASES
-
-if TYPE_CHECKING:
-    from tests.secops.vault_set.world import Activity, World
-    from tests.secops.work_set.cluster import Cluster
 
 PLAN = Plan()
 

@@ -1,7 +1,5 @@
 """Run the cluster by hand: `python -m tests.support.servers.kubernetes up|load|shell|down`, as root."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -1,14 +1,10 @@
 """What a user of EKS finds in a cluster, as manifests: rights, volumes, AWS credentials and cert-manager's kinds."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from tests.support.servers.kubernetes import facts
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 Manifest = dict[str, Any]
 VOLUMES = tuple(f"/var/lib/volumes/{number}" for number in range(8))

@@ -3,20 +3,15 @@
 All processes of the cluster are in it, so it also tells which processes to end.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import time
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from tests.support.servers.kubernetes.programs import run
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 ROOT = Path("/sys/fs/cgroup")
 

@@ -1,7 +1,5 @@
 """The cluster from outside. All its state is in one folder, so that one process can start it and another remove it."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets
@@ -129,7 +127,7 @@ class Cluster:
     def _read_cgroups(self) -> dict[str, Path]:
         try:
             groups = {name: Path(path) for name, path in json.loads((self.folder / "cgroups.json").read_text()).items()}
-        except (OSError, ValueError):
+        except OSError, ValueError:
             groups = {}
         if not groups or not all(path.name.startswith(_CGROUP_PREFIX) for path in groups.values()):
             raise SightlineError("there is no cluster", where=str(self.folder), help="start one with `up`")

@@ -3,8 +3,6 @@
 It stops nothing: when it ends, so does its PID namespace, and with it every process and mount of the cluster.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import os

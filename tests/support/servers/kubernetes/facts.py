@@ -1,7 +1,5 @@
 """The names and addresses of the cluster. They are fixed, as its network is its own."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from tests.support.servers.cloudformation import ACCOUNT

@@ -1,17 +1,12 @@
 """Images reach the nodes as archives, as the cluster has no registry."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import tarfile
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from tests.support.servers.kubernetes import facts
 from tests.support.servers.kubernetes.programs import run
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _PAUSE = """
 #include <signal.h>

@@ -4,16 +4,14 @@ As with cert-manager, a certificate is issued again if its Secret is deleted or 
 by age: it is valid for a day, as the authority is.
 """
 
-from __future__ import annotations
-
 import base64
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers.kubernetes import facts
+from tests.support.servers.tls import Authority
 
 if TYPE_CHECKING:
     from tests.support.servers.kube_apiserver import KubeApiServer
-    from tests.support.servers.tls import Authority
 
 _API = "/apis/cert-manager.io/v1"
 _APPLY = "?fieldManager=cert-manager&force=true"

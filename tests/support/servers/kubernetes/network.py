@@ -3,8 +3,6 @@
 The control plane routes between the pods of different nodes. No link leads to the machine's own network.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.support.servers.kubernetes import facts

@@ -3,8 +3,6 @@
 `control_plane` runs this module in the node's network namespace and new mount and UTS namespaces.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import socket

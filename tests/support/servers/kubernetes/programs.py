@@ -1,7 +1,5 @@
 """The programs of the cluster: those of `make tools`, a conda environment, and the system's."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -3,9 +3,9 @@
 The history of the audited period comes from the records of the runs alone, without reading their observations.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from datetime import date, datetime
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
@@ -34,9 +34,6 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-    from datetime import date, datetime
-
     from sightline_compliance.project_loader import Configuration
 
 _MAX_WARNINGS = 5

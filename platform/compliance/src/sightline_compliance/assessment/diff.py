@@ -1,7 +1,5 @@
 """Compares two assessments."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,9 +1,7 @@
 """An assessment: the state of each check and the status of each control at one time."""
 
-from __future__ import annotations
-
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -13,8 +11,6 @@ from sightline_compliance.checking import AcceptedRisk
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_compliance.evidence.model import Declared, Definition, Observation, Run, Scope, SignedFile
     from sightline_compliance.frameworks import Control, Framework
 

@@ -1,7 +1,5 @@
 """The options and the steps that the commands share."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from pathlib import Path

@@ -6,9 +6,8 @@ now.
 Exit codes: 1 if there is a regression, 3 if there is no earlier run.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -21,8 +20,6 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_compliance.assessment.model import Assessment
     from sightline_compliance.evidence.history import Entry
     from sightline_compliance.project_loader import Configuration

@@ -4,8 +4,6 @@ Somebody with an administrator's token in GITHUB_TOKEN runs it. With the file as
 needs neither a token nor the network. The file has names of accounts, but no secrets or texts.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

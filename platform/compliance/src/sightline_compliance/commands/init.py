@@ -1,7 +1,5 @@
 """Write a compliance.yaml to start from, and a key that signs the evidence."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -3,8 +3,6 @@
 The exit code is 0 whatever the status of the controls; it is 3, and nothing is written, if there is no run.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from pathlib import Path
 

@@ -6,9 +6,8 @@ signs the declarations and the justifications. A check without a control in scop
 Exit codes: 1 if a check failed or could not run, 3 if none is configured.
 """
 
-from __future__ import annotations
-
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -19,8 +18,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_compliance.checking import Check
     from sightline_compliance.evidence.model import Observation
     from sightline_compliance.project_loader import Configuration

@@ -5,8 +5,8 @@ CONTROL is an ID such as iso27001:A.8.13, which shows the way to its evidence, o
 Exit codes: 1 if a control is not satisfied or the latest run is untrusted, 3 if none has any evidence.
 """
 
-from __future__ import annotations
-
+from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -17,9 +17,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from datetime import datetime
-    from pathlib import Path
-
     from sightline_compliance.assessment.model import Assessment, Verdict
 
 

@@ -3,8 +3,6 @@
 Exit codes: 1 if something was changed, added or removed, 3 if there is no run.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,17 +1,15 @@
 """Runs checks, so that whatever one of them does ends as an observation that can be signed."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
 import sys
 import traceback
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import redirect_stdout
 from dataclasses import replace
-from datetime import date
+from datetime import date, datetime
 from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
@@ -25,9 +23,6 @@ from sightline_core.outputs.urls import mask_logins
 from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from datetime import datetime
-
     from sightline_compliance.project_loader import Configuration
 
 # With these limits, a signed observation is always smaller than the largest file that is read.

@@ -1,7 +1,5 @@
 """The evidence folder: `000001/run.dsse.json`, `000001/checks/CHECK.dsse.json`, `000002/…`."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from pathlib import Path

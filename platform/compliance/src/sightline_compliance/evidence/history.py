@@ -4,12 +4,12 @@ Each record lists the digests of its observations and of the record before it. S
 the removal of the newest or the oldest runs as a whole. An anchor, a digest that is kept elsewhere, shows the first.
 """
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import timedelta
-from typing import TYPE_CHECKING, TypeVar
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import TYPE_CHECKING
 
 from sightline_compliance.evidence import folder, model
 from sightline_compliance.evidence.model import Observation, Run, SignedFile
@@ -18,14 +18,9 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_signing import dsse, intoto
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from datetime import datetime
-    from pathlib import Path
-
     from sightline_compliance.project_loader import Configuration
     from sightline_signing.signer import Verifier
 
-T = TypeVar("T", Observation, Run)
 CLOCK_SKEW = timedelta(minutes=5)
 
 
@@ -132,7 +127,7 @@ def _read_entry(configuration: Configuration, number: int, following: Run | None
     return entry
 
 
-def _verify(
+def _verify[T: (Observation, Run)](
     configuration: Configuration, path: str, kind: str, read: Callable[[intoto.Statement], T]
 ) -> tuple[T, SignedFile]:
     keys = {key.verifier.keyid: key for key in configuration.keys}

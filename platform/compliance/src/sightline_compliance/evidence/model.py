@@ -1,7 +1,5 @@
 """What is signed, as in-toto statements: an observation for each check, and a record of the run that lists them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
 from datetime import date, datetime

@@ -1,14 +1,16 @@
 """Signs a run with a key file or AWS KMS, and appends it to the evidence folder completely or not at all."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import os
 import shutil
 import uuid
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_compliance.checking import Check
 from sightline_compliance.evidence import folder
 from sightline_compliance.evidence.model import (
     CheckOutcome,
@@ -31,11 +33,6 @@ from sightline_signing.intoto import attest
 from sightline_signing.key_files import load_signer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from sightline_compliance.checking import Check
     from sightline_compliance.project.spec import ComplianceSpec, Declaration, Justification
     from sightline_compliance.project_loader import Configuration
     from sightline_signing.signer import Signer

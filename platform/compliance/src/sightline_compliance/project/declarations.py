@@ -1,10 +1,10 @@
 """Reads the documents of declarations, and warns of declarations that do not count."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass
+from datetime import date
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_compliance.project import codes
@@ -13,9 +13,6 @@ from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
 
 if TYPE_CHECKING:
-    from datetime import date
-    from pathlib import Path
-
     from sightline_compliance.project.spec import ComplianceSpec
     from sightline_core.spec import Spec
 

@@ -1,20 +1,16 @@
 """What a check is given: the project's settings, the time, and readers that record what was read."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from sightline_compliance.project.development_spec import Development
 from sightline_compliance.project.operations_spec import Operations
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
-
-T = TypeVar("T")
 
 
 class NotConfiguredError(SightlineError):
@@ -67,7 +63,7 @@ class Project:
         """Record an input that is not a file, such as the response of a server."""
         self.inputs[name] = hashlib.sha256(content).hexdigest()
 
-    def once(self, collect: Callable[[Project], T]) -> T:
+    def once[T](self, collect: Callable[[Project], T]) -> T:
         """Call a function once for all checks of a run; what it reads is an input of each."""
         if collect not in self.shared:
             own = replace(self, inputs={})
@@ -78,7 +74,7 @@ class Project:
         return value
 
 
-def require(value: T | None, name: str) -> T:
+def require[T](value: T | None, name: str) -> T:
     """Return the value of a field of `compliance.yaml`, such as `operations.vault`.
 
     Raises:

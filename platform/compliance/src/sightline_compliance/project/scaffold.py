@@ -1,7 +1,5 @@
 """Writes a `compliance.yaml` to start from, and a key."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from pathlib import Path
 

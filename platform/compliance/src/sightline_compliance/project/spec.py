@@ -1,7 +1,5 @@
 """The fields of `compliance.yaml`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """Durations, times and days in `compliance.yaml`."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 from sightline_core.durations import parse_seconds
@@ -23,7 +21,7 @@ def parse_time(text: str) -> datetime:
     try:
         time = datetime.fromisoformat(text)
         return time.astimezone(UTC) if time.tzinfo else time.replace(tzinfo=UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise ParseError("not a time", help="write it like 2027-03-01 or 2027-03-01T12:00:00Z") from None
 
 

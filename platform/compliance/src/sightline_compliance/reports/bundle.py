@@ -1,9 +1,9 @@
 """All files that an auditor gets."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from sightline_compliance.assessment.model import Assessment
 from sightline_compliance.reports.html_report import render_page
 from sightline_compliance.reports.json_report import describe_assessment
 from sightline_compliance.reports.oscal.workspace import render_oscal
@@ -11,9 +11,6 @@ from sightline_compliance.reports.statement_of_applicability import render_appli
 from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_compliance.assessment.model import Assessment
     from sightline_compliance.project_loader import TrustedKey
 
 

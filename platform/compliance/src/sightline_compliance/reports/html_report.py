@@ -1,10 +1,9 @@
 """The report for an auditor: one HTML file without scripts and requests."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -27,8 +26,6 @@ from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_compliance.project_loader import TrustedKey
 
 VERIFY = """\

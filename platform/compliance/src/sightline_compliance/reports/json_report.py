@@ -1,7 +1,5 @@
 """An assessment as JSON values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict
 from typing import Any

@@ -1,7 +1,5 @@
 """The Statement of Applicability of ISO/IEC 27001 (clause 6.1.3 d) as CSV."""
 
-from __future__ import annotations
-
 import csv
 import io
 

@@ -1,9 +1,8 @@
 """An assessment as lines for a terminal."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_compliance.assessment.diff import Change, Direction
@@ -26,8 +25,6 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from sightline_core.console import Console
 
 _MAX_PROBLEMS_SHOWN = 5

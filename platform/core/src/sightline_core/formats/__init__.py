@@ -1,8 +1,7 @@
 """The output formats of findings. Each module here is one."""
 
-from __future__ import annotations
-
 import pkgutil
+from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache
 from importlib import import_module
@@ -13,8 +12,6 @@ from sightline_core.formats.option import resolve_format
 from sightline_core.formats.report import Report
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.console import Console
 
 chosen = resolve_format  # its former name

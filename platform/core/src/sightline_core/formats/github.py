@@ -3,8 +3,6 @@
 https://docs.github.com/en/actions/reference/workflow-commands-for-github-actions
 """
 
-from __future__ import annotations
-
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.formats.report import Report, words
 

@@ -1,7 +1,5 @@
 """The JSON format of all commands."""
 
-from __future__ import annotations
-
 from sightline_core.formats.report import Report
 from sightline_core.json_output import dumps, envelope
 

@@ -3,8 +3,6 @@
 An error fails the case at its position, or else the case `form` of the file. Warnings are in the output of the case.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from sightline_core.diagnostic_printer import render as frames

@@ -1,7 +1,5 @@
 """The option `--format`. It does not import the formats."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The result of a check, independent of the output format."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Text: findings on stderr, and nothing on stdout."""
 
-from __future__ import annotations
-
 from sightline_core.formats.report import Report
 
 NAME = "text"

@@ -1,10 +1,9 @@
 """The HTTP client for everything except Datadog's API, which has its own client."""
 
-from __future__ import annotations
-
 import os
 import threading
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import urljoin, urlsplit
@@ -19,8 +18,6 @@ from sightline_core.loopback import require_loopback
 from sightline_core.outputs.urls import without_credentials
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from urllib3 import BaseHTTPResponse, PoolManager
 
 MAX_RESPONSE_BYTES = 256 * 2**20

@@ -1,7 +1,5 @@
 """The proxy and the certificate authorities of a company's network, from the customary environment variables."""
 
-from __future__ import annotations
-
 import ipaddress
 import os
 from base64 import b64encode

@@ -1,17 +1,13 @@
 """Responses, their bodies in chunks, and the error for requests without a response."""
 
-from __future__ import annotations
-
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from urllib3 import BaseHTTPResponse
 
 

@@ -1,7 +1,5 @@
 """The number of retries, and the wait before each."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -97,5 +95,5 @@ def _date(text: str) -> float:
 
     try:
         return parsedate_to_datetime(text).timestamp()
-    except (ValueError, TypeError, OverflowError):
+    except ValueError, TypeError, OverflowError:
         return float("nan")

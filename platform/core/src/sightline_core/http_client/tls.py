@@ -1,8 +1,7 @@
 """The TLS settings of clients. Certificates are always verified."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -10,7 +9,6 @@ from sightline_core.files import check_size
 
 if TYPE_CHECKING:
     import ssl
-    from pathlib import Path
 
 
 @dataclass(frozen=True, slots=True)

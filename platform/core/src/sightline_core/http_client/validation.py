@@ -3,8 +3,6 @@
 A header's value is ASCII (RFC 9110, 5.5), and HTTP libraries would print an invalid one in their errors.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from urllib.parse import urlsplit

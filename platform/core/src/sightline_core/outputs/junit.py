@@ -1,7 +1,5 @@
 """Writes JUnit XML. Characters that XML cannot have are replaced."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ https://github.com/microsoft/azure-pipelines-agent/blob/master/src/Microsoft.Vis
 https://docs.gitlab.com/ci/jobs/job_logs/#custom-collapsible-sections
 """
 
-from __future__ import annotations
-
 import codecs
 import json
 import re

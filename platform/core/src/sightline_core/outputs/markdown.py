@@ -4,8 +4,6 @@ They become code spans or code blocks, in which GitHub shows everything as it is
 (https://spec.commonmark.org/0.31.2/, code spans 6.1, fenced code 4.5, HTML blocks 4.6).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """Keeps the texts of logs and rules from acting in the messages of Datadog and of chats."""
 
-from __future__ import annotations
-
 import re
 
 _LOOK_ALIKES = str.maketrans({"@": "\uff20", "{": "\uff5b", "[": "\uff3b", "<": "\uff1c", "%": "\uff05"})

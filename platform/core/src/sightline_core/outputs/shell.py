@@ -1,7 +1,5 @@
 """Commands that users copy into a shell."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import PurePath
 

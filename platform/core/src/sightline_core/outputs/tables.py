@@ -1,7 +1,5 @@
 """Formats tables for a terminal. Those for Markdown are in `markdown`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Container, Iterable
 

@@ -1,7 +1,5 @@
 """Formats points in time, always in UTC, and measured lengths of time. Exact lengths are in `durations`."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from time import gmtime
 

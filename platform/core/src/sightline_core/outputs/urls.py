@@ -5,8 +5,6 @@ A password should be percent-encoded, but often is not. It is found all the same
 `https://me:80/x@host` has the host `me` and no login, and `https://me:p@w/x@host` has the host `w`.
 """
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlsplit
 

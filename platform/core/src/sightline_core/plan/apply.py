@@ -1,22 +1,18 @@
 """Applies a plan, reports each change, and returns the result."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.parallel import ordered
-from sightline_core.plan.changes import Action, Change, ChangeT_co, Plan
+from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.progress import Progress
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
     from sightline_core.console import Console
 
-ChangeT = TypeVar("ChangeT", bound=Change)
 
 _DONE = {
     Action.CREATE: "created",
@@ -27,10 +23,10 @@ _DONE = {
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome(Generic[ChangeT_co]):
+class Outcome[ChangeT: Change]:
     """The result of one change: `error` is empty if it succeeded, `id` is the ID of the object if it has one."""
 
-    change: ChangeT_co
+    change: ChangeT
     error: str = ""
     id: str | None = None
 
@@ -42,25 +38,25 @@ class Outcome(Generic[ChangeT_co]):
 
 
 @dataclass(frozen=True, slots=True)
-class Result(Generic[ChangeT_co]):
+class Result[ChangeT: Change]:
     """The result of applying a plan. `failure` is the error that ended it early."""
 
-    plan: Plan[ChangeT_co]
-    outcomes: tuple[Outcome[ChangeT_co], ...]
+    plan: Plan[ChangeT]
+    outcomes: tuple[Outcome[ChangeT], ...]
     failure: SightlineError | None = None
 
     @property
-    def done(self) -> tuple[ChangeT_co, ...]:
+    def done(self) -> tuple[ChangeT, ...]:
         """The changes that were made."""
         return tuple(outcome.change for outcome in self.outcomes if not outcome.error)
 
     @property
-    def failed(self) -> tuple[ChangeT_co, ...]:
+    def failed(self) -> tuple[ChangeT, ...]:
         """The changes that failed."""
         return tuple(outcome.change for outcome in self.outcomes if outcome.error)
 
     @property
-    def not_attempted(self) -> tuple[ChangeT_co, ...]:
+    def not_attempted(self) -> tuple[ChangeT, ...]:
         """The changes that were not started or not finished, because the run ended early."""
         known = {(change.action, change.kind, change.key) for change in (*self.done, *self.failed)}
         return tuple(change for change in self.plan.pending if (change.action, change.kind, change.key) not in known)
@@ -80,7 +76,7 @@ class Result(Generic[ChangeT_co]):
         return ExitCode.FAILED if self.failed else ExitCode.OK
 
 
-def apply_levels(
+def apply_levels[ChangeT: Change](
     levels: Iterable[Sequence[ChangeT]],
     attempt: Callable[[ChangeT], Outcome[ChangeT]],
     observe: Callable[[Outcome[ChangeT]], None],
@@ -129,7 +125,7 @@ def apply_levels(
     return tuple(outcomes)
 
 
-def apply_and_report(
+def apply_and_report[ChangeT: Change](
     plan: Plan[ChangeT],
     apply: Callable[[Callable[[Outcome[ChangeT]], None]], Any],
     report: Callable[[Result[ChangeT]], None],

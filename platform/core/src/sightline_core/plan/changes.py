@@ -1,10 +1,8 @@
 """A plan: the change of each object, in the order in which they are applied."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, has_errors
 
@@ -54,22 +52,19 @@ class Change:
         return ()
 
 
-ChangeT_co = TypeVar("ChangeT_co", bound=Change, covariant=True)
-
-
 @dataclass(frozen=True, slots=True)
-class Plan(Generic[ChangeT_co]):
+class Plan[ChangeT: Change]:
     """The changes of all objects. If a problem is an error, the plan cannot be applied."""
 
-    changes: tuple[ChangeT_co, ...]
+    changes: tuple[ChangeT, ...]
     problems: tuple[Diagnostic, ...] = field(default=(), kw_only=True)
 
-    def of(self, *actions: Action) -> tuple[ChangeT_co, ...]:
+    def of(self, *actions: Action) -> tuple[ChangeT, ...]:
         """Return the changes with one of these actions."""
         return tuple(change for change in self.changes if change.action in actions)
 
     @property
-    def pending(self) -> tuple[ChangeT_co, ...]:
+    def pending(self) -> tuple[ChangeT, ...]:
         """The changes that applying the plan makes."""
         return tuple(change for change in self.changes if change.action.modifies)
 

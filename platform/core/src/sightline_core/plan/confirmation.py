@@ -1,20 +1,17 @@
 """Ask for confirmation before a plan is applied."""
 
-from __future__ import annotations
-
 import sys
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.errors import SightlineError
+from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.plan.printer import PlanPrinter
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_core.console import Console
-    from sightline_core.plan.changes import Action, Change, Plan
 
 
 def confirm(

@@ -3,8 +3,6 @@
 Long texts are shortened to what differs, so that a plan never shows two equal halves of a change.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

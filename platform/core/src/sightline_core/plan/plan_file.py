@@ -4,8 +4,6 @@ The file is JSON with `format`, `version`, `hash` and `plan`, which has the `tar
 JSON detects accidental edits. It is not a signature.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping
@@ -85,7 +83,7 @@ def parse(text: str) -> dict[str, Any]:
     """Return the JSON object in a text; an empty one if it is not a JSON object."""
     try:
         whole = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return whole if isinstance(whole, dict) else {}
 

@@ -1,15 +1,12 @@
 """Prints a plan: one line for each change, its fields below it, and the counts at the end."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
 from sightline_core.plan.changes import Action, Change, Plan
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_core.console import Console
 
 _SIGNS = {

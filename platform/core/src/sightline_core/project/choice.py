@@ -1,7 +1,5 @@
 """Chooses among a project's environments by `--env`, `--project` and `--var env=`, for the commands that read data."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

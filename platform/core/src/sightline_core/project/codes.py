@@ -1,7 +1,5 @@
 """The findings about a project."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 

@@ -1,7 +1,5 @@
 """Finds the project around a folder, and the defaults that it gives to the commands of the areas."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

@@ -1,21 +1,17 @@
 """A project, with the parts and the variables of each environment."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Span
 from sightline_core.errors import SightlineError
-from sightline_core.project.spec import CardinalitySpec, CoverageSpec, SlosSpec
+from sightline_core.project.spec import CardinalitySpec, CoverageSpec, GateSpec, PartSpec, SlosSpec
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Span
     from sightline_core.project.moves import Move
-    from sightline_core.project.spec import GateSpec, PartSpec
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,5 @@
 """The entries of `moved` in `sightline.yaml`, which give objects a new address and keep their IDs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace

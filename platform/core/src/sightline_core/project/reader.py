@@ -1,7 +1,5 @@
 """Reads the text of a project file."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence

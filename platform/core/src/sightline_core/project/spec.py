@@ -1,7 +1,5 @@
 """The fields of `sightline.yaml`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Literal

@@ -1,7 +1,5 @@
 """The state of the reader, which collects the findings about a document."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,20 +1,17 @@
 """The markers for fields, in `Annotated[…]`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, NewType, TypeVar, dataclass_transform
+from typing import Any, NewType, dataclass_transform
 
-T = TypeVar("T")
 WRONG: Any = object()
 """Replaces a value that was reported as wrong."""
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def spec_class(kind: type[T]) -> type[T]:
+def spec_class[T](kind: type[T]) -> type[T]:
     """Declare a class as a frozen dataclass that documents can be read as."""
     return dataclass(frozen=True, slots=True)(kind)
 

@@ -1,13 +1,11 @@
 """Reads a document as a dataclass, by the annotations of its fields, and reports all mistakes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import MISSING, dataclass, fields, is_dataclass, replace
 from functools import cache
-from types import NoneType, UnionType
-from typing import Annotated, Any, Generic, Literal, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+from types import NoneType
+from typing import Annotated, Any, Literal, Union, cast, get_args, get_origin, get_type_hints
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, page
 from sightline_core.spec.context import ReadContext
@@ -15,8 +13,6 @@ from sightline_core.spec.markers import WRONG, Codes, Doc, Each, Named, Parsed, 
 from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Shape, Spelled, Text
 from sightline_core.spec.structures import Either, Field, Fields, Items, Names
 from sightline_core.yaml_document import Located, Path, load_all
-
-T = TypeVar("T")
 
 _SCALARS: Mapping[Any, Shape] = {
     str: Text(),
@@ -29,7 +25,7 @@ _SCALARS: Mapping[Any, Shape] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Spec(Generic[T]):
+class Spec[T]:
     """A dataclass that was read, with the positions of its parts and the findings, for further checks."""
 
     value: T
@@ -54,7 +50,7 @@ class Spec(Generic[T]):
         self.findings.append(Diagnostic(code, Severity.ERROR, message, span, label, help=help, url=page(code)))
 
 
-def read_spec_text(
+def read_spec_text[T](
     kind: type[T], text: str, file: str, codes: Codes, *, version: str, nulls: bool = False
 ) -> tuple[Spec[T] | None, list[Diagnostic]]:
     """Read a text with one document, which has a `version` and the fields of a dataclass; see `read_spec`.
@@ -75,7 +71,7 @@ def read_spec_text(
     return (None if has_errors(findings) else spec), findings
 
 
-def read_spec(
+def read_spec[T](
     kind: type[T],
     document: Located,
     findings: list[Diagnostic],
@@ -146,7 +142,7 @@ def _generic(kind: Any, *, camel: bool) -> Shape:
         return Items(shape_of(arguments[0], camel=camel))
     if origin is Mapping:
         return Names(shape_of(arguments[1], camel=camel))
-    if origin in {Union, UnionType}:
+    if origin is Union:
         # `None` is the value of a field that the document does not have.
         shapes = tuple(shape_of(argument, camel=camel) for argument in arguments if argument is not NoneType)
         return shapes[0] if len(shapes) == 1 else Either(shapes)

@@ -1,7 +1,5 @@
 """Describes the fields of a spec or of a JSON result, for `sightline schema` and the manual's site."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import re
@@ -9,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import MISSING, asdict, dataclass, fields, is_dataclass
 from enum import Enum
-from types import NoneType, UnionType
+from types import NoneType
 from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
 
 from sightline_core.durations import format_duration
@@ -155,7 +153,7 @@ def _name_json_type(hint: Any) -> str:
     origin = get_origin(hint)
     if origin is tuple:
         return f"list[{_name_json_type(get_args(hint)[0])}]"
-    if origin in {Union, UnionType}:
+    if origin is Union:
         return " or ".join(map(_name_json_type, get_args(hint)))
     if origin is Literal:
         return f"one of {', '.join(get_args(hint))}"

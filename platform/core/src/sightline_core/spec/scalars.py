@@ -1,7 +1,5 @@
 """The types of single values: strings, numbers, booleans, choices."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,15 +1,12 @@
 """The types of structures: lists, mappings, dataclasses and unions."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.spec.markers import WRONG, Range
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.spec.context import ReadContext
     from sightline_core.spec.scalars import Shape
     from sightline_core.yaml_document import Path

@@ -4,27 +4,22 @@ The rules find what Datadog refuses although its specifications allow it, and mo
 They are the one list of refusals: the local backend answers with `find_refusal`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.rules import rules_in
+from sightline_core.rules import Rule, rules_in
 from sightline_core.yaml_errors import BAD_VALUE
+from sightline_datadog.documents import Document
 from sightline_datadog.normalise import drop_server_fields
 from sightline_datadog.schema.findings import to_finding, validate_document
-from sightline_datadog.schema.problems import ProblemType
+from sightline_datadog.schema.problems import ProblemType, SchemaProblem
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.rules import Rule
     from sightline_core.yaml_document import Path
     from sightline_datadog.document_fields import DocumentIndex
-    from sightline_datadog.documents import Document
-    from sightline_datadog.schema.problems import SchemaProblem
 
 INVALID_QUERY = "The value provided for parameter 'query' is invalid"
 _UNKNOWN_FIELD = "DDC006"

@@ -3,8 +3,7 @@
 What each type of step takes is what Datadog's Terraform provider sends for it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
@@ -14,8 +13,6 @@ from sightline_datadog.checks import RuleProblem
 from sightline_datadog.documents import Document, Kind
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.yaml_document import Path
     from sightline_datadog.document_fields import DocumentIndex
 

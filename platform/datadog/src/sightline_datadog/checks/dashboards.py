@@ -1,8 +1,7 @@
 """Layout, variables, queries and formulas of dashboards."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +14,6 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_formula, parse_metric_query, tree
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.yaml_document import Path
 
 

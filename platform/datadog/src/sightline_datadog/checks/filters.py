@@ -1,7 +1,5 @@
 """The filters of metric queries, in every kind of document."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity

@@ -1,7 +1,5 @@
 """The templates in messages of monitors and synthetic tests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

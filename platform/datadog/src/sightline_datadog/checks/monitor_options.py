@@ -1,7 +1,5 @@
 """Options and messages of monitors."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """What Datadog requires of single types of monitors: service checks, events, anomalies and composites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import rule

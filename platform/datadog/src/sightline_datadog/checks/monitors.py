@@ -1,8 +1,7 @@
 """Queries and thresholds of monitors, and searches in monitors and widgets."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -16,8 +15,6 @@ from sightline_datadog.query.alert_nodes import Composite, ServiceCheck, Verbati
 from sightline_datadog.query.monitor import format_duration
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.yaml_document import Path
 
 

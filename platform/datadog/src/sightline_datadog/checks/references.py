@@ -1,8 +1,7 @@
 """References, tags, notification rules and deployment gates."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -15,8 +14,6 @@ from sightline_datadog.names import MAX_TAG_LENGTH
 from sightline_datadog.references import references
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.yaml_document import Path
 
 

@@ -1,25 +1,18 @@
 """Downtimes and synthetic tests."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.rules import rule
 from sightline_datadog.checks import RuleProblem
-from sightline_datadog.document_fields import options
+from sightline_datadog.document_fields import DocumentIndex, options
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import check
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_datadog.document_fields import DocumentIndex
-
 
 INTERVAL_RANGE_S = (30, 604_800)
 _LIMITS = {"steps": (10, "steps"), "assertions": (20, "assertions"), "body": (50_000, "bytes of body")}

@@ -1,21 +1,16 @@
 """SLOs and their corrections."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import rule
 from sightline_datadog.checks import RuleProblem
-from sightline_datadog.document_fields import find_referenced
+from sightline_datadog.document_fields import DocumentIndex, find_referenced
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_metric_query, tree
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from typing import Any
-
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import DocumentIndex
 
 
 _MAX_DECIMALS = 3

@@ -1,7 +1,6 @@
 """The argument `PATHS`, and reading the documents there."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -14,8 +13,6 @@ from sightline_core.project.discovery import find_part
 from sightline_datadog.documents import NATURAL, Kind
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_datadog.push_request import PushRequest
 
 paths_argument = click.argument("paths", nargs=-1, required=True, type=click.Path(exists=True, path_type=Path))

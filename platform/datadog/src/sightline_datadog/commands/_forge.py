@@ -1,8 +1,8 @@
 """The options of commands that write to GitHub, and how they run."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -13,9 +13,6 @@ from sightline_core.files import read_text
 from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
     from sightline_datadog.forge.sticky_comments import Forge, PostResult
 
 _REPOSITORY = click.option("--repository", metavar="OWNER/NAME", help="Repository. Default: GITHUB_REPOSITORY.")

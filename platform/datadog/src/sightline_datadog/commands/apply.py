@@ -3,8 +3,6 @@
 Exit code 1 if the plan is stale, was edited, or is for another target. To complete an interrupted run, run it again.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -4,8 +4,6 @@ In GitHub Actions the author and the link are detected. Only DD_API_KEY is requi
 refuses it, 2 if the options are invalid or Datadog does not answer.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import os
 from dataclasses import replace

@@ -6,8 +6,6 @@ are recognised by their content. So are Terraform states, plans (`terraform show
 DatadogSLO of the Datadog Operator. Exit code 1 if one is invalid, 3 if there is none.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

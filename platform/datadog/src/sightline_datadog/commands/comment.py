@@ -5,8 +5,6 @@ REPORT is written by `plan --format markdown`. The token is read from GITHUB_TOK
 not a report.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -4,8 +4,6 @@ In GitHub Actions the commit, the repository and the author are detected. Only D
 if Datadog refuses it, 2 if the options are invalid or Datadog does not answer.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import os
 from typing import Any

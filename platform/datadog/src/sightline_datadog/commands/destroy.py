@@ -4,8 +4,6 @@ Objects that others still reference, such as an SLO on somebody's dashboard, are
 configurations and deployment gates, which are shared.
 """
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.console import Console

@@ -5,10 +5,9 @@ generated/), a URL of the Datadog app, an ID, or KIND:ID. What is left out is na
 together become references.
 """
 
-from __future__ import annotations
-
 import json
 import os
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -26,8 +25,6 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import json_option
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_datadog.importer.documents import ImportedObject
 
 _KINDS = [kind.value for kind in Kind if kind is not Kind.METRIC]

@@ -3,8 +3,6 @@
 For the output of `drift --format markdown` in a scheduled job. Token, author and exit codes are as for `comment`.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -4,8 +4,6 @@ Objects of the project that are not in the files would be deleted. Those of a ki
 unless --allow-empty is set. Exit code 1 if there are changes.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

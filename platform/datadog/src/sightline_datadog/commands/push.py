@@ -4,8 +4,6 @@ Objects of the project that are not in the files are deleted. Those of a kind th
 unless --allow-empty is set.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

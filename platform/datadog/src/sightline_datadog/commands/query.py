@@ -1,7 +1,5 @@
 """Check queries."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

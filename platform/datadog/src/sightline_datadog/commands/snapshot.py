@@ -5,8 +5,6 @@ only their kinds are read, or all kinds without PATHS, which then default to tho
 authors, timestamps or secrets.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -4,8 +4,6 @@ FILES are YAML with the monitors, their series, and the states and notifications
 `sightline schema monitor-test` lists the fields. Exit code 1 if a test fails, 3 if there is none.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING
 

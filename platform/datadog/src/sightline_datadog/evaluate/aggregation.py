@@ -3,10 +3,9 @@
 https://docs.datadoghq.com/metrics/#time-and-space-aggregation
 """
 
-from __future__ import annotations
-
 import math
 import re
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any
@@ -14,8 +13,6 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_datadog.evaluate.source import MetricKind
     from sightline_datadog.query.tree import MetricQuery
 

@@ -4,8 +4,6 @@ https://docs.datadoghq.com/monitors/configuration/#evaluation-frequency,
 https://docs.datadoghq.com/monitors/guide/custom_schedules/
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import heapq
 import zoneinfo

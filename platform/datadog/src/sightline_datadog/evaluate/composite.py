@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/monitors/types/composite/#how-composite-monitors-work
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

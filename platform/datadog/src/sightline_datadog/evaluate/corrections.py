@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/service_level_objectives/#slo-status-corrections
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,24 +1,21 @@
 """Computes formulas with `as_count`: each query is summed over the window first, then the formula is applied."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate import interpolation, pointwise_formulas
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import compute_on_sums
+from sightline_datadog.evaluate.pointwise_formulas import Span
 from sightline_datadog.evaluate.series_arithmetic import match_groups, split_shift
 from sightline_datadog.evaluate.source import MetricSource, SumRequest
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.pointwise_formulas import Span
 
-    Sums = Mapping[tree.MetricQuery, Mapping[Group, float]]
+type Sums = Mapping[tree.MetricQuery, Mapping[Group, float]]
 
 # Sums do not depend on the interval. Other aggregators over series are applied to each point.
 _COARSE_S = 86400

@@ -1,7 +1,5 @@
 """Finds the downtimes that mute a group, from the monitor's option `silenced` and from downtime objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The error for unsupported monitors and SLOs."""
 
-from __future__ import annotations
-
 
 class NotEvaluatedError(Exception):
     """Something is not supported or not available, as the message says. The monitor is NOT EVALUATED then, never OK."""
@@ -16,6 +14,6 @@ def number_of(value: object, what: str) -> float:
     if isinstance(value, int | float | str):
         try:
             return float(value)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             pass
     raise NotEvaluatedError(f"{what} is not a number: {str(value)[:50]!r}")

@@ -3,8 +3,6 @@
 Datadog calls this `as_count_eval_path`: https://docs.datadoghq.com/monitors/guide/as-count-in-monitor-evaluations/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError

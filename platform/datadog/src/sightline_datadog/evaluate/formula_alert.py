@@ -3,8 +3,6 @@
 The queries are in `options.variables`, and search events or metrics.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/dashboards/functions/
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Updates the state of one group after an evaluation: transitions, missing data, renotification, downtimes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

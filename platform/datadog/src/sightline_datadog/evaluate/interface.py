@@ -1,15 +1,12 @@
 """The input and output of an evaluation of a monitor: data sources, and a result for each group."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_datadog.evaluate.states import Evaluation, Group, State
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_datadog.evaluate.source import MetricSource
     from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 

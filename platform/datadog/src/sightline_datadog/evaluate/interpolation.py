@@ -4,10 +4,9 @@ Gauges are interpolated over up to five minutes where another series has a point
 `.fill(method, seconds)` changes this. https://docs.datadoghq.com/dashboards/functions/interpolation/
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import TYPE_CHECKING
@@ -15,8 +14,6 @@ from typing import TYPE_CHECKING
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_datadog.evaluate.series_arithmetic import Line
     from sightline_datadog.query import tree
 

@@ -1,7 +1,5 @@
 """Operations on intervals of time: (start, end) in Unix seconds, end exclusive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 Interval = tuple[int, int]

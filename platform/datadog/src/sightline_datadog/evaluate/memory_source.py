@@ -3,9 +3,8 @@
 The series of each query are selected once, and their prefix sums are kept.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import accumulate, product
 from typing import TYPE_CHECKING
@@ -16,12 +15,10 @@ from sightline_datadog.evaluate.interpolation import Fill
 from sightline_datadog.evaluate.source import MetricKind, Series, SumRequest
 from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.evaluate.thresholds import passes
+from sightline_datadog.query.tree import MetricQuery
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from sightline_datadog.evaluate.series_arithmetic import Line
-    from sightline_datadog.query.tree import MetricQuery
 
 Tags = tuple[str, ...]
 _MAX_EXACT_SUM_POINTS = 300

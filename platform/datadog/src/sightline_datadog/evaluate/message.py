@@ -3,8 +3,6 @@
 Unknown variables are reported and kept as written. Datadog leaves them empty, so the mistake is easily overlooked.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Mapping
@@ -165,7 +163,7 @@ class _Renderer:
         second = self.names.times.get(name)
         try:
             place = ZoneInfo(zone)
-        except (ZoneInfoNotFoundError, ValueError, OSError):
+        except ZoneInfoNotFoundError, ValueError, OSError:
             self.problems.append(template.TemplateProblem(f"unknown time zone `{zone}`", node.at))
             return node.written
         if second is None:

@@ -3,8 +3,6 @@
 Operators and functions: https://docs.datadoghq.com/monitors/guide/template-variable-evaluation/
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Callable, Mapping

@@ -4,8 +4,6 @@ https://docs.datadoghq.com/monitors/notify/#notifications: `@name@company.com`, 
 `@webhook-name`, `@workflow-name(key=value)`, `@team-…`, `@here` and the like.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

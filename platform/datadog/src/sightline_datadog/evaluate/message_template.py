@@ -3,8 +3,6 @@
 It supports the part of Handlebars in https://docs.datadoghq.com/monitors/notify/variables/, comments, and raw blocks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

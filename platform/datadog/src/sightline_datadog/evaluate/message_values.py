@@ -3,8 +3,6 @@
 They are documented at https://docs.datadoghq.com/monitors/notify/variables/.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ As Datadog documents, there are two ways to compute a formula. With `as_count` i
 window, and the formula is applied to the sums. Otherwise it is applied to each point, and the results are aggregated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

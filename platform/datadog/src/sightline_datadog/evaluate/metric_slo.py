@@ -1,7 +1,5 @@
 """Targets, counts and status of SLOs; evaluates metric SLOs, which count events."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Evaluates monitors of any type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Reads the options of a monitor for missing data, new groups, retention and renotification."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

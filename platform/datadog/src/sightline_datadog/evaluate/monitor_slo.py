@@ -4,21 +4,16 @@ WARN counts as up. NO DATA counts as down if the monitor notifies about it. Corr
 https://docs.datadoghq.com/service_level_objectives/monitor/
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, total_length
 from sightline_datadog.evaluate.metric_slo import Count
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.evaluate.states import State
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/monitors/configuration/#no-data
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any

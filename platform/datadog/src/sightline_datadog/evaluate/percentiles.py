@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/metrics/distributions/
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

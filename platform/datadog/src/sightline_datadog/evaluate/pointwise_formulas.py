@@ -3,9 +3,8 @@
 https://docs.datadoghq.com/monitors/guide/as-count-in-monitor-evaluations/
 """
 
-from __future__ import annotations
-
 import sys
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_datadog.evaluate.series_arithmetic import Line, Lines, Value, com
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.source import MetricSource, Series
 

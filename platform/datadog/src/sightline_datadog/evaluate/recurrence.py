@@ -1,17 +1,14 @@
 """Computes the occurrences of recurrence rules (RFC 5545) of SLO corrections, monitor schedules and downtimes."""
 
-from __future__ import annotations
-
 import datetime as dt
 import itertools
 import zoneinfo
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from dateutil.rrule import rrule
 
 MAX_STEPS = 200_000

@@ -4,26 +4,18 @@
 evaluated. For monitors that it does not support, every moment is.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.group_state import FOREVER, next_timer
-from sightline_datadog.evaluate.monitor import evaluate, prepare
-from sightline_datadog.evaluate.monitor_options import read_options
-from sightline_datadog.evaluate.state_machine import advance, unmuted
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
-    from sightline_datadog.evaluate.monitor import Monitor
-    from sightline_datadog.evaluate.monitor_options import MonitorOptions
-    from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
-    from sightline_datadog.evaluate.states import Evaluation, GroupState
+from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
+from sightline_datadog.evaluate.monitor import Monitor, evaluate, prepare
+from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
+from sightline_datadog.evaluate.state_machine import Muted, StateUpdate, advance, unmuted
+from sightline_datadog.evaluate.states import Evaluation, GroupState
 
 
 @dataclass(frozen=True, slots=True)

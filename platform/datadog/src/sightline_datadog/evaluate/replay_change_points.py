@@ -4,14 +4,15 @@ A result depends on comparisons, and each comparison is an array of booleans ove
 the result does not change either. If a value is so close to a threshold that rounding matters, a change is assumed.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.metric_alert import MetricWatch
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, MetricSlo
 from sightline_datadog.evaluate.no_data import no_data_delay_s
@@ -24,16 +25,11 @@ from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from numpy.typing import NDArray
-
-    from sightline_datadog.evaluate.interface import Sources
     from sightline_datadog.evaluate.monitor import Monitor
 
-    Flags = NDArray[np.bool_]
-    Floats = NDArray[np.float64]
-    Moments = NDArray[np.int64]
+type Flags = NDArray[np.bool_]
+type Floats = NDArray[np.float64]
+type Moments = NDArray[np.int64]
 
 
 _ROUNDING_TOLERANCE = 1e-9  # relative to the threshold
@@ -52,7 +48,7 @@ def changes(monitor: Monitor, sources: Sources, moments: Sequence[int]) -> list[
             marks = list(_of_slo(monitor.watch, sources, clock))
         else:
             return None
-    except (NotVectorizedError, NotEvaluatedError):
+    except NotVectorizedError, NotEvaluatedError:
         return None
     changed = np.zeros(len(clock), dtype=np.bool_)
     for mark in marks:

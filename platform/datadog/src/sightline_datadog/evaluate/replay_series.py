@@ -1,29 +1,25 @@
 """Computes expressions with numpy for the windows of all evaluations at once."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
+from numpy.typing import NDArray
 
 from sightline_datadog.evaluate import functions, interpolation, pointwise_formulas
 from sightline_datadog.evaluate.memory_source import Column, MemorySource, returns_raw_points, scale_of
 from sightline_datadog.evaluate.series_arithmetic import split_shift
+from sightline_datadog.evaluate.source import MetricSource, Series
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from numpy.typing import NDArray
-
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.source import MetricSource, Series
 
-    Floats = NDArray[np.float64]
-    Moments = NDArray[np.int64]
+type Floats = NDArray[np.float64]
+type Moments = NDArray[np.int64]
 
 _VECTORIZED_FUNCTIONS = frozenset(
     {"", "abs", "clamp_min", "clamp_max", "cutoff_min", "cutoff_max", "is_greater", "is_less"}

@@ -4,11 +4,10 @@ A scope is a search, such as `service:web AND (env:dev OR env:qa) AND -host:a*`.
 commas join its tags. https://docs.datadoghq.com/monitors/downtimes/#downtime-scope-syntax
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_datadog.query import tree
@@ -17,9 +16,6 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_datadog.query.search_terms import TermError, list_terms, read_term
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 _QUOTED = r'"[^"]*"|\\.'
 _COMMA = re.compile(rf"({_QUOTED})|,")
@@ -81,7 +77,7 @@ def _parse(scope: str) -> tree.Filter | None:
         where = parse_search(Scanner(text))
         for term in list_terms(where):
             read_term(term)
-    except (QuerySyntaxError, TermError):
+    except QuerySyntaxError, TermError:
         return None
     return where
 

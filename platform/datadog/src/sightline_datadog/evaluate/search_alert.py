@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/monitors/types/log/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,10 +3,9 @@
 https://docs.datadoghq.com/logs/explorer/search_syntax/
 """
 
-from __future__ import annotations
-
 import math
 import re
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from itertools import product
 from typing import TYPE_CHECKING, Any
@@ -25,8 +24,6 @@ from sightline_datadog.query.search_terms import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
 
 

@@ -4,9 +4,8 @@ If a point is missing on one side, or the division is by zero, the result has no
 https://docs.datadoghq.com/monitors/guide/monitor-arithmetic-and-sparse-metrics/
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -14,8 +13,6 @@ from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
 
 Line = dict[int, float]

@@ -3,8 +3,6 @@
 The state changes after as many equal statuses in a row as the threshold says. https://docs.datadoghq.com/monitors/types/service_check/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile

@@ -5,8 +5,6 @@ and the short one resolves the alert soon after the problem ends. This follows t
 https://docs.datadoghq.com/service_level_objectives/burn_rate/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

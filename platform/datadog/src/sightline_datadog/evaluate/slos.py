@@ -1,12 +1,12 @@
 """Evaluates SLOs of any type."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate import corrections, count_formulas, monitor_slo, pointwise_formulas, time_slice
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.intervals import Interval, merge, subtract
 from sightline_datadog.evaluate.metric_slo import (
     TIMEFRAMES,
@@ -21,11 +21,6 @@ from sightline_datadog.evaluate.metric_slo import (
 )
 from sightline_datadog.evaluate.monitor_slo import MonitorSli
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,13 +1,10 @@
 """The interface to metrics: a database, the data of a test, or an exported history."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Literal, Protocol
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_datadog.query.tree import MetricQuery
 
 MetricKind = Literal["", "gauge", "count", "rate", "distribution"]

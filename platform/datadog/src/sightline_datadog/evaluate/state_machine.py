@@ -3,13 +3,13 @@
 The caller keeps the mapping of groups to `GroupState` between evaluations.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 from sightline_datadog.evaluate.group_state import Muting, Step, is_unchanged, update_group
+from sightline_datadog.evaluate.interface import Group, MonitorResult
+from sightline_datadog.evaluate.monitor_options import MonitorOptions
 from sightline_datadog.evaluate.states import (
     Evaluation,
     GroupState,
@@ -20,14 +20,8 @@ from sightline_datadog.evaluate.states import (
     worst,
 )
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_datadog.evaluate.interface import Group, MonitorResult
-    from sightline_datadog.evaluate.monitor_options import MonitorOptions
-
-    Muted = Callable[[Group], Muting | None]
-    GroupStates = Mapping[Group, GroupState]
+type Muted = Callable[[Group], Muting | None]
+type GroupStates = Mapping[Group, GroupState]
 
 _NO_DATA = Evaluation(None, "no data, state unchanged", missing=True)
 

@@ -1,7 +1,5 @@
 """The data model of monitor states, transitions and notifications."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

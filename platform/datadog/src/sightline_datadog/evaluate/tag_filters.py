@@ -1,15 +1,10 @@
 """Matches the filter of a query against tags, ignoring case."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping
 
 from sightline_datadog.query import tree
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    Tags = Mapping[str, tuple[str, ...]]
+type Tags = Mapping[str, tuple[str, ...]]
 
 
 def by_key(tags: Iterable[str]) -> dict[str, tuple[str, ...]]:

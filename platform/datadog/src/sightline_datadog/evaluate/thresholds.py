@@ -3,9 +3,8 @@
 https://docs.datadoghq.com/monitors/guide/recovery-thresholds/
 """
 
-from __future__ import annotations
-
 import operator
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -13,8 +12,6 @@ from sightline_datadog.evaluate.errors import number_of
 from sightline_datadog.evaluate.states import Evaluation, State
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_datadog.query.tree import Comparator
 
 # The comparator of the recovery threshold. There is none for `==` and `!=`.

@@ -4,8 +4,7 @@ Slices without data and corrected time count as up. The SLO is up if all of its 
 https://docs.datadoghq.com/service_level_objectives/time_slice/
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -15,14 +14,12 @@ from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, subtract, total_length
 from sightline_datadog.evaluate.metric_slo import Count, inlined_formula
 from sightline_datadog.evaluate.series_arithmetic import resolve_shifts
+from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.thresholds import passes
+from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.source import MetricSource
-    from sightline_datadog.query import tree
 
 SLICES_S = (60, 300)
 DEFAULT_SLICE_S = 300

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/monitors/configuration/#evaluation-window
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 import zoneinfo

@@ -3,8 +3,6 @@
 https://docs.github.com/en/rest/issues/comments, https://docs.github.com/en/rest/issues/issues
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re
@@ -185,5 +183,5 @@ _HELP = {
 def _error_message(answer: Response) -> str:
     try:
         return str(answer.json()["message"])[:300]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return answer.text[:200]

@@ -3,8 +3,6 @@
 It is found by the marker in its first line and by its author, because anybody can write a comment with the same marker.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,8 +1,7 @@
 """Reads objects from Datadog: by ID, by URL of the Datadog app, by title, or all of them."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
@@ -18,8 +17,6 @@ from sightline_datadog.sync.remote import WORKERS
 from sightline_datadog.sync.responses import extract
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Transport
 
 _PAGES = (

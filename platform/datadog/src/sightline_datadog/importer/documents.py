@@ -3,10 +3,9 @@
 The IDs of objects that are imported together become references such as `${slo:key}`.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -23,8 +22,6 @@ from sightline_datadog.schema.loader import root, schema
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_datadog.references import Address
 
 
@@ -110,7 +107,7 @@ def _has_valid_form(
 ) -> bool:
     try:
         body = _clean(source.kind, source.body)
-    except (AttributeError, TypeError, ValueError):
+    except AttributeError, TypeError, ValueError:
         body = dict(source.body)  # it has a value of the wrong type, which is reported below
     document = Document(
         source.kind, key, insert_references(source.kind, drop_read_only(source.kind, body)[0], addresses)

@@ -3,8 +3,6 @@
 Kennel's files are `generated/<project>/<id>.json`, and their references are `%{project:id}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import PurePath
 from typing import Any

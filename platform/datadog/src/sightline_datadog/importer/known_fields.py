@@ -1,7 +1,5 @@
 """Drops fields that Datadog returns but does not accept, and converts values to the types that it expects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from copy import deepcopy

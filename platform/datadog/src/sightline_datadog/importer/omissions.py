@@ -1,7 +1,5 @@
 """Finds what an import leaves out, by comparing its source with its result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

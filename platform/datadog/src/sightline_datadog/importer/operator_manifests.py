@@ -1,8 +1,7 @@
 """Reads `DatadogMonitor` and `DatadogSLO`, as `buildMonitor` and `buildSLO` of the Datadog Operator convert them."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal
 from difflib import get_close_matches
@@ -17,8 +16,6 @@ from sightline_datadog.schema.loader import schema
 from sightline_datadog.schema.problems import ProblemType, SchemaProblem
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.yaml_document import Path
 
 _TEXT, _ANY = {"is": "text"}, {"is": "anything"}

@@ -1,22 +1,19 @@
 """A resource of Terraform or of the Datadog Operator, and the places of its fields."""
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 from zlib import crc32
 
 from sightline_datadog.importer.terraform_blocks import blocks, fold_name
+from sightline_datadog.schema.problems import SchemaProblem
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Path
     from sightline_datadog.importer.documents import ImportedObject
     from sightline_datadog.json_positions import Places
-    from sightline_datadog.schema.problems import SchemaProblem
 
 
 @dataclass(frozen=True, slots=True)

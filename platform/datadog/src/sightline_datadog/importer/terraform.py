@@ -1,7 +1,5 @@
 """Converts the resources of a Terraform plan or state to what Datadog's provider sends."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from copy import deepcopy
@@ -191,7 +189,7 @@ def _json(kind: Kind, attribute: str) -> Callable[[Block], tuple[Kind, dict[str,
     def convert(given: Block) -> tuple[Kind, dict[str, Any]] | None:
         try:
             body = json.loads(given.pop(attribute))
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             return None
         return (kind, body) if isinstance(body, dict) else None
 

@@ -3,8 +3,6 @@
 Attributes are removed from their block as they are converted, so what remains was not imported.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from typing import Any

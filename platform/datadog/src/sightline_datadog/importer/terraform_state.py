@@ -1,19 +1,16 @@
 """Finds the resources in a Terraform state (version 4), and in `terraform show -json` of a plan or a state."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.importer.resource_model import Resource, list_names
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.yaml_document import Path
 
-    Entry = Mapping[str, Any]
+type Entry = Mapping[str, Any]
 
 _COMPUTED = frozenset({
     "id", "url", "tags", "evaluation_delay", "restricted_roles", "enable_samples", "dashboard_lists_removed",

@@ -4,8 +4,6 @@ Datadog adds, drops, rounds and reorders fields. There is one function for each 
 as they are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Functions that the modules of several kinds use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

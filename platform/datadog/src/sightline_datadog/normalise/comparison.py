@@ -10,8 +10,6 @@ Any other field that only the server has was removed from the document, which is
 These rules decide whether an object is updated. What an update changes is found by an `exact` comparison.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from copy import deepcopy
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Normalises dashboards, and powerpacks, which are named groups of widgets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Normalises downtimes of API v2."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Mapping
 from typing import Any
@@ -75,7 +73,7 @@ def _seconds(text: str) -> str:
 def _moment(text: Any) -> Any:
     try:
         moment = dt.datetime.fromisoformat(text)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return text
     return (moment.astimezone(dt.UTC) if moment.tzinfo else moment.replace(tzinfo=dt.UTC)).isoformat()
 

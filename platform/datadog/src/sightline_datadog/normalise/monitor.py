@@ -1,7 +1,5 @@
 """Normalises monitors."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@
 fields that are left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Normalises SLOs, and derives the older `query` from `sli_specification.count` as Datadog does."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any
@@ -82,7 +80,7 @@ def _same_query(query: Any, specification: Any) -> bool:
     try:
         derived = derive_query(specification["count"])
         return all(_read_meaning(text) == _read_meaning(str(query[key])) for key, text in derived.items())
-    except (AttributeError, KeyError, TypeError):
+    except AttributeError, KeyError, TypeError:
         return False
 
 

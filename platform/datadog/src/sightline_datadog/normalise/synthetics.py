@@ -1,7 +1,5 @@
 """Normalises synthetics tests: API, multistep API, browser and mobile tests."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

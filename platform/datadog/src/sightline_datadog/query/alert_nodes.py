@@ -3,8 +3,6 @@
 The fields that keep the original spelling are explained in `tree`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from sightline_datadog.query import tree

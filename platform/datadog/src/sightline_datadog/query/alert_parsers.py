@@ -1,7 +1,5 @@
 """Parses monitor queries other than metric and SLO alerts: searches, formulas, service checks, composites."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.suggestions import did_you_mean

@@ -1,16 +1,13 @@
 """Parses AND, OR, NOT and brackets for metric filters, log searches and composite monitors."""
 
-from __future__ import annotations
-
+import re
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    import re
-    from collections.abc import Callable
-
     from sightline_datadog.query.scanner import Scanner
 
 

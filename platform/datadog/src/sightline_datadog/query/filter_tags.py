@@ -1,13 +1,8 @@
 """The tags that a parsed filter asks for."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def list_selected_tags(where: tree.Filter) -> Iterator[str]:

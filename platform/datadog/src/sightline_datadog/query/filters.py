@@ -1,7 +1,5 @@
 """Parses metric filters: `service:web,!env:dev`, or with AND, OR, NOT and IN."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Parses metric queries, and formulas and functions of them."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Parses monitor queries, by the type of the monitor."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import cast

@@ -1,7 +1,5 @@
 """Prints queries, filters and searches: with the original spelling where it is known, and uniform white space."""
 
-from __future__ import annotations
-
 from sightline_core import durations
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.monitor import format_duration, parse_duration, window_seconds

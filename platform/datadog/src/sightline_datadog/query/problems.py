@@ -1,7 +1,5 @@
 """Problems in a query, with their positions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

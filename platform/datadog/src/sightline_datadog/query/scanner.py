@@ -1,7 +1,5 @@
 """The scanner that all query parsers use."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import TYPE_CHECKING, NoReturn, cast

@@ -5,8 +5,6 @@ adds one level of escapes, so there `\"` begins a phrase.
 https://docs.datadoghq.com/logs/explorer/search_syntax/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

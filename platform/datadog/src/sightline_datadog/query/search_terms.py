@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/logs/explorer/search_syntax/
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import lru_cache

@@ -5,8 +5,6 @@ defined with `_spelling` keep the original spelling, so that a query is printed 
 Comparisons ignore both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any as Any_

@@ -3,12 +3,12 @@
 The fields of a change are a diff: `-` is the remote object, `+` the document.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from difflib import unified_diff
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs.markdown import code, fenced, flat, html_code
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import ABSENT, FieldChange, shorten_pair, show
@@ -18,9 +18,6 @@ from sightline_datadog.reports.truncation import GITHUB, Block, Group, Size, tru
 from sightline_datadog.sync.risk import Risk, risk
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.reports.titles import ReportHeader
     from sightline_datadog.sync.plan import Change, Plan
 

@@ -6,10 +6,9 @@ Changes, drift and errors are failures, unless the command exits with 0. Unchang
 answer (exit 2), the case has an error instead of a failure.
 """
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
@@ -29,14 +28,11 @@ from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import command_path
 from sightline_datadog.reports.titles import DRIFT, PLAN, ReportHeader, Wording
-from sightline_datadog.sync.plan import NOT_IN_FILES, Plan
+from sightline_datadog.sync.plan import NOT_IN_FILES, Change, Plan
 from sightline_datadog.sync.printer import as_data, unknown_fields
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_core.console import Console
-    from sightline_datadog.sync.plan import Change
 
 _RUN = re.compile(r"https?://[\w.:-]+/[\w./-]+")
 

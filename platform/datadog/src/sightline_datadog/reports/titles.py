@@ -1,7 +1,5 @@
 """The title and the wording of a report: for a plan, or for drift."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Shortens a report to a size limit: first the details are left out, then whole blocks, the last ones first."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

@@ -6,8 +6,6 @@ The specifications are in the source distribution of Datadog's client. `vendor.j
 values, limits and required fields, but none of their texts.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Validates documents by Datadog's specifications, and turns the problems into findings."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import Document

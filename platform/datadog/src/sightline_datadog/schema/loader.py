@@ -1,7 +1,5 @@
 """Loads the compiled specifications from `vendor.json`, and finds the schema of each document and field."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from functools import cache

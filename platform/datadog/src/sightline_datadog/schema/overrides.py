@@ -3,8 +3,6 @@
 Each entry is merged into the compiled schema of that name. Its comment says where the field was seen.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 ANYTHING = {"is": "anything"}

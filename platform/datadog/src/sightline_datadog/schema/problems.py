@@ -1,7 +1,6 @@
 """The problems that the validator finds, and their messages."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from enum import StrEnum
@@ -10,8 +9,6 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.suggestions import did_you_mean, suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
     from sightline_core.yaml_document import Path
 
 

@@ -4,8 +4,6 @@ The member of a union is chosen by one field, such as `type`. Trying all 43 type
 dashboard.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from enum import IntEnum

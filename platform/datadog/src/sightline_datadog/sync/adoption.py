@@ -5,9 +5,8 @@ takes the object of its name. Datadog allows several of the same name: then it t
 and if that is not clear, a person must decide.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -18,11 +17,9 @@ from sightline_datadog.sync.comparison import compare
 from sightline_datadog.sync.managed_objects import Inventory, changeable, title
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
 
-    Found = tuple[RemoteObject | None, Diagnostic | None]
+type Found = tuple[RemoteObject | None, Diagnostic | None]
 
 FOREIGN = Code(
     "DDC003",

@@ -1,9 +1,8 @@
 """Applies a plan: one level after another, and several changes of a level at the same time."""
 
-from __future__ import annotations
-
 import itertools
 import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
@@ -22,8 +21,6 @@ from sightline_datadog.sync.remote import WORKERS
 from sightline_datadog.sync.responses import CHECK_KEYS, RESTRICTED, describe_refusal, require_object_answer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Transport
 
 

@@ -4,8 +4,6 @@ Datadog allows 60 reads of a dashboard per minute (datadog-api-client-python#192
 of the last change. An unreadable cache is ignored.
 """
 
-from __future__ import annotations
-
 import contextlib
 import datetime as dt
 import hashlib
@@ -14,6 +12,7 @@ import os
 import threading
 import time
 from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -22,8 +21,6 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import Mark
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-
     from sightline_datadog.settings import Target
 
 VERSION = 1
@@ -132,7 +129,7 @@ def _load(path: Path) -> tuple[dict[str, dict[str, Any]], dict[str, dict[str, in
             project: {kind: int(count) for kind, count in by_kind.items()}
             for project, by_kind in content["looks"].items()
         }
-    except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError):
+    except OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError:
         return {}, {}
     return objects, counts
 

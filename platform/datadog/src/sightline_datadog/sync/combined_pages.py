@@ -3,8 +3,7 @@
 https://docs.datadoghq.com/monitors/types/composite/#composites-and-downtimes
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -21,11 +20,9 @@ from sightline_datadog.references import resolve
 from sightline_datadog.sync.remote import RemoteObject
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_datadog.sync.plan import Plan
 
-    _Pages = Sequence[tuple[RemoteObject, list[RemoteObject]]]
+type _Pages = Sequence[tuple[RemoteObject, list[RemoteObject]]]
 
 NO_PAGE = Code(
     "DDP013",

@@ -1,10 +1,9 @@
 """Compares and merges bodies, with the exceptions that some kinds need."""
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.plan.diff import ABSENT, FieldChange, canonical
 from sightline_datadog.documents import Kind
@@ -16,10 +15,7 @@ from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.metric_tags import extend_configuration
 from sightline_datadog.sync.widgets import diff_dashboards, keep_widget_ids
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    Body = Mapping[str, Any]
+type Body = Mapping[str, Any]
 
 LOST = "lost: the update removes this field, which Sightline does not know"
 

@@ -1,8 +1,7 @@
 """Creates an object exactly once, even if an answer is lost: before each retry, the object is searched by its mark."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.responses import NoAnswerError
@@ -14,9 +13,6 @@ from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.responses import describe_refusal, extract, require_available, require_object_answer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from typing import Any
-
     from sightline_datadog.transport_protocol import Answer, Transport
 
 MAX_ATTEMPTS = 4

@@ -4,24 +4,19 @@ Causes are a wrong path, a wrong filter, or an API that temporarily returns an e
 monitor twice).
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of, join_names
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
-from sightline_datadog.references import references
+from sightline_datadog.references import Address, references
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
-    from sightline_datadog.references import Address
     from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.sync.remote import RemoteObject
 

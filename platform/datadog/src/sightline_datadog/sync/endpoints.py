@@ -3,8 +3,6 @@
 They follow Datadog's specifications (release 2.62.0 of its client).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,19 +1,15 @@
 """Reads Datadog's lists of objects, page by page. A list that fails or breaks off is an error, never a shorter list."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client.responses import NoAnswerError
 from sightline_datadog.documents import Kind
-from sightline_datadog.sync.endpoints import ENDPOINTS
+from sightline_datadog.sync.endpoints import ENDPOINTS, Call, Page, Query
 from sightline_datadog.sync.responses import extract
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_datadog.sync.endpoints import Call, Page, Query
     from sightline_datadog.transport_protocol import Transport
 
 WITH_DOWNTIMES = (("with_downtimes", "true"),)

@@ -1,8 +1,7 @@
 """Names what a plan loses besides the objects that it deletes: whatever is tied to their IDs, tags or queries."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -14,12 +13,9 @@ from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind, list_contents
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.sync.managed_objects import bare_title
-from sightline_datadog.sync.plan import COPY
+from sightline_datadog.sync.plan import COPY, Change, Plan
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.sync.remote import RemoteObject
 
 LOSS = Code(

@@ -1,7 +1,6 @@
 """Sorts remote objects into those that a project manages and those that nobody manages."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -11,8 +10,6 @@ from sightline_datadog.ownership import without_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
 

@@ -3,20 +3,16 @@
 An object whose text was overwritten in Datadog has lost its mark, but not the tags that repeat it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_datadog.documents import CREATE_ORDER
+from sightline_datadog.documents import CREATE_ORDER, Document
 from sightline_datadog.ownership import Mark, identify, tag_value
 from sightline_datadog.sync.adoption import measures_same
 from sightline_datadog.sync.managed_objects import take_inventory, title
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sightline_datadog.documents import Document
     from sightline_datadog.sync.remote import RemoteObject
 
 

@@ -4,16 +4,13 @@ A configuration applies to the whole organisation. So the document of a metric o
 percentiles, and tags to query.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_datadog.documents import Document
 
 NOT_APPLIED = Code(

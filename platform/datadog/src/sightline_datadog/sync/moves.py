@@ -3,8 +3,7 @@
 Only the marks in memory change. An object that an interrupted push has already renamed matches no move any more.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from itertools import product
@@ -15,13 +14,10 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_core.lookup_indexes import group_by
 from sightline_core.project.moves import PROJECT, SERVICE, Move, fold, follow_project
 from sightline_core.quantities import count_of
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.managed_objects import changeable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
     from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
 

@@ -3,20 +3,16 @@
 Changes of the same level do not depend on each other and can be made at the same time.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, TypeVar
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import CREATE_ORDER, NATURAL, Document, Kind
 from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
     from sightline_datadog.sync.remote import RemoteObject
 
-Node = TypeVar("Node")
 
 _WORD = re.compile(r"[A-Za-z0-9-]+")
 
@@ -59,7 +55,7 @@ def _name(existing: RemoteObject) -> str:
     return f"{existing.kind}/{existing.id}"
 
 
-def _levels(below: Mapping[Node, Iterable[Node]], least: Callable[[Node], int]) -> dict[Node, int]:
+def _levels[Node](below: Mapping[Node, Iterable[Node]], least: Callable[[Node], int]) -> dict[Node, int]:
     """Return a level for each node that is higher than those of the nodes `below` it. Cycles are allowed."""
     levels: dict[Node, int] = {}
 

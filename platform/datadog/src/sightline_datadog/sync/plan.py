@@ -1,15 +1,16 @@
 """Compares documents with remote objects, and returns the plan of a push."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.lookup_indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
+from sightline_core.project.moves import Move
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.normalise.comparison import diff
@@ -32,10 +33,6 @@ from sightline_datadog.sync.order import creation_levels, creation_order, deleti
 from sightline_datadog.sync.updates import complete
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.moves import Move
     from sightline_datadog.sync.remote import RemoteObject
 
 NOT_IN_FILES = "in the project but not in these files"

@@ -3,8 +3,6 @@
 Each change has the fingerprint of the remote object, by which `apply` notices later changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -61,7 +59,7 @@ def from_text(text: str, file: str, target: str) -> Saved | Diagnostic:
         changes = tuple(map(_to_change, content["changes"]))
         ids = tuple((_address(name), identity) for name, identity in content["ids"].items())
         return Saved(Plan(changes, content["project"], ids=ids), target, content["made_at"])
-    except (AttributeError, KeyError, TypeError, ValueError):
+    except AttributeError, KeyError, TypeError, ValueError:
         return _FORMAT.no_plan(file)
 
 

@@ -1,7 +1,5 @@
 """The JSON of a plan, and the labels of its counts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 

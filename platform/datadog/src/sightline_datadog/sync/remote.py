@@ -1,7 +1,6 @@
 """Reads the remote objects that a plan needs."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -17,8 +16,6 @@ from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.responses import RESTRICTED, extract
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
     from sightline_datadog.transport_protocol import Transport
 
 WORKERS = 8

@@ -1,7 +1,6 @@
 """Tells the objects of this repository from those that another one pushed under the same project name."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -11,8 +10,6 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
     from sightline_datadog.documents import Document
     from sightline_datadog.ownership import Mark
     from sightline_datadog.references import Address

@@ -1,17 +1,13 @@
 """Reads answers of Datadog's API, and tells errors of one object from errors that affect every request."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, TypeVar
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_datadog.transport_protocol import Answer
 
-Result = TypeVar("Result")
 
 CHECK_KEYS = "check DD_API_KEY, DD_APP_KEY and the scopes of the application key"
 RESTRICTED = "this object may be restricted to other roles or teams, or the application key lacks the permission"
@@ -55,7 +51,7 @@ def describe_refusal(answer: Answer) -> str:
     return f"{_why(answer)}: {RESTRICTED}" if answer.status == 403 else answer.errors
 
 
-def extract(answer: Answer, read: Callable[[Any], Result], what: str) -> Result:
+def extract[Result](answer: Answer, read: Callable[[Any], Result], what: str) -> Result:
     """Return what `read` finds in the body of a successful answer.
 
     Raises:

@@ -1,18 +1,14 @@
 """The risk of a change, by which reports are sorted."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import Any
-
     from sightline_datadog.sync.plan import Change
 
 

@@ -3,8 +3,6 @@
 The bodies are normalised: without authors, timestamps and other fields that Datadog adds, and with secrets hidden.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from collections.abc import Collection, Iterable, Sequence

@@ -1,7 +1,6 @@
 """Checks a saved plan against the current remote objects: drops finished changes and finds stale ones."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_datadog.sync.plan import Change, Plan, keep_tags_queryable
 from sightline_datadog.sync.updates import complete
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_datadog.sync.remote import RemoteObject
 
 STALE = Code(

@@ -3,13 +3,12 @@
 https://docs.datadoghq.com/monitors/settings/#tag-policies
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import product
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Diagnostic
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import join_names
@@ -18,13 +17,10 @@ from sightline_datadog.sync.responses import extract
 from sightline_datadog.sync.validation import NOT_VALIDATED, REFUSED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from sightline_core.diagnostics import Span
     from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.transport_protocol import Transport
 
-    Places = Mapping[tuple[str, str], Span | None]
+type Places = Mapping[tuple[str, str], Span | None]
 
 _KINDS = (Kind.MONITOR, Kind.SYNTHETICS)
 _ANY_VALUE = "*"  # DataDog/terraform-provider-datadog#2180

@@ -1,18 +1,15 @@
 """Limits a plan to the documents that match `--target`, and to no deletions with `--no-delete`."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from sightline_core.plan.changes import Action
+from sightline_datadog.documents import Document
 from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_datadog.documents import Document
     from sightline_datadog.sync.plan import Plan
 
 

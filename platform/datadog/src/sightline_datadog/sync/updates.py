@@ -4,9 +4,8 @@ Datadog resets some fields that an update leaves out, and keeps others. Fields t
 sent back, and some that it removes must be sent empty.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise.common import without_empty, without_null
@@ -14,10 +13,7 @@ from sightline_datadog.normalise.monitor import ASSET_EXTRAS
 from sightline_datadog.normalise.synthetics import SERVER_CHOICES
 from sightline_datadog.schema.loader import root, schema
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    Body = Mapping[str, Any]
+type Body = Mapping[str, Any]
 
 
 def complete(kind: Kind, body: Body, remote: Body) -> Body:

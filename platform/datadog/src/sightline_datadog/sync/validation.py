@@ -1,7 +1,6 @@
 """Asks Datadog whether it would accept the new and changed monitors of a plan. Nothing is written."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -18,8 +17,6 @@ from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.remote import WORKERS
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_datadog.session import Session
     from sightline_datadog.sync.plan import Change, Plan
 

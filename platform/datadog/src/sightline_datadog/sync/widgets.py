@@ -3,8 +3,6 @@
 So widgets keep their IDs, which links contain, and a new widget at the top is one addition instead of many changes.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence

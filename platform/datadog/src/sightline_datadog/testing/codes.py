@@ -1,7 +1,5 @@
 """The codes of findings in test files."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 
 BAD_FORM = Code(

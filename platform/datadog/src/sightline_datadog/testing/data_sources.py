@@ -1,8 +1,7 @@
 """What the evaluator reads in a test: monitors and SLOs, and series of metrics, service checks and events."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -14,13 +13,11 @@ from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
 from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query import tree
+from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 from sightline_datadog.testing.model import Case, CheckSeries, EventSeries, MetricSeries
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 
 
 def metrics(case: Case) -> MemorySource:

@@ -1,16 +1,13 @@
 """Compares the result of a test with its expectations."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Span
 from sightline_datadog.testing.notation import format_time
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_core.diagnostics import Span
     from sightline_datadog.testing.model import Expectation, ExpectedNotification, ExpectedState
     from sightline_datadog.testing.simulation import MonitorRun, SentNotification, SimulationResult
 

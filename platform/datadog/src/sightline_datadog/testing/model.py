@@ -1,13 +1,10 @@
 """The data model of a test file."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_datadog.documents import Document
     from sightline_datadog.evaluate.interface import Group

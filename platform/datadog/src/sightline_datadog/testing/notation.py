@@ -4,8 +4,6 @@ Values follow promtool's notation (https://prometheus.io/docs/prometheus/latest/
 `0+10x3` is `0 10 20 30`, `5x3` is `5 5 5 5`, `_` is a gap and `_x3` is three gaps.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Runs the tests of files, and reports the results as timelines or as JSON data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

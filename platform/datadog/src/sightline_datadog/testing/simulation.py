@@ -1,12 +1,12 @@
 """Runs a test: evaluates every monitor of a file on the test's series, as often as Datadog would."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.suggestions import KnownNames
+from sightline_datadog.documents import Document
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.corrections import matches_slo
@@ -18,15 +18,10 @@ from sightline_datadog.evaluate.message import Message, message
 from sightline_datadog.evaluate.monitor import prepare, slo_id_of
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import Segment, replay_monitor, walk
+from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
 from sightline_datadog.evaluate.states import Notification, State, worst
 from sightline_datadog.testing.data_sources import Checks, Events, Subjects, metrics
 from sightline_datadog.testing.model import Case, CheckSeries, EventSeries, Fixture, MetricSeries
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
-    from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
 
 _REFERENCE = re.compile(r"\$\{(?:monitor|slo):([^}]+)\}")
 

@@ -1,7 +1,5 @@
 """The fields of a test file."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Mapping
 from dataclasses import field

@@ -1,7 +1,5 @@
 """`python -m sightline_demo.playground` takes the options of `sightline local serve`."""
 
-from __future__ import annotations
-
 import os
 import sys
 from functools import partial

@@ -1,7 +1,5 @@
 """The faults that a visitor can start."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

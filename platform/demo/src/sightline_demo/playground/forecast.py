@@ -1,17 +1,12 @@
 """Predicts when an SLO pages and recovers, and estimates what a fault has cost. Times are Unix seconds."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
-from typing import TYPE_CHECKING
 
 from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
 
 HORIZON_S = 2 * 3600
 _MIN_DEVIATIONS = 2

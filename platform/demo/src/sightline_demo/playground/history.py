@@ -4,21 +4,16 @@ Like a drill, it repeats a sample. That of a drill is measured; this one is writ
 before the shop starts, and must not repeat a slow start or a visitor's fault for months.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_local.reads import find_contents
 from sightline_local.reads.inventory import GENERATED_UNTIL
 from sightline_local.simulation.sample import Sample, write_metrics
+from sightline_local.store import Store
 from sightline_local.store.bins import find_bin, summarise
 from sightline_local.store.metric_buffer import floor_to_slice
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_local.store import Store
 
 TAG = "history:generated"
 GAP_S = 6 * 3600

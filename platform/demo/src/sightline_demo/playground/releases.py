@@ -1,14 +1,13 @@
 """Gives a new version of the catalog a share of the traffic, until `sightline canary` has a verdict."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import threading
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
@@ -18,9 +17,6 @@ from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.json_client import Api
 from sightline_demo.stack import CANARY_VARIABLE
 from sightline_demo.supervisor import Completed, ProcessSpec, Supervisor
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 KINDS = ("bad", "good")
 SHARE = 0.2

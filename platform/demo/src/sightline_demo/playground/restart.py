@@ -1,20 +1,16 @@
 """The button "Start again": it deletes the shop's recent data, alerts and incidents, and nobody else's."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_tag
 from sightline_demo.playground.history import GAP_S
 from sightline_demo.playground.story import list_firing, list_messages, list_monitors, list_open_incidents
-from sightline_demo.playground.switches import PROJECT_TAG, list_periods
+from sightline_demo.playground.switches import PROJECT_TAG, Shop, list_periods
 from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_demo.playground.switches import Shop
     from sightline_local.backend import Backend
 
 KEPT_S = 30

@@ -1,13 +1,14 @@
 """The API of the page. It is behind the console's checks of host, origin and key, and keeps the shop's token."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import msgspec
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_core.errors import SightlineError
@@ -16,18 +17,12 @@ from sightline_demo.playground.history import generate_history
 from sightline_demo.playground.releases import KINDS, Releases
 from sightline_demo.playground.restart import start_again
 from sightline_demo.playground.story import Story
-from sightline_demo.playground.switches import list_periods
+from sightline_demo.playground.switches import Shop, list_periods
 from sightline_local.api.change_events import save_change
 from sightline_local.api.responses import ApiError, read_json, read_shape, respond
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_demo.playground.switches import Shop
     from sightline_local.backend import Backend
 
 

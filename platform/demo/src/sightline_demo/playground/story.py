@@ -1,7 +1,6 @@
 """What the page shows: the switches, and the page, the message, the loss and the recovery that follow them."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Any
@@ -21,8 +20,6 @@ from sightline_local.config.group_states import MAX_EVENTS
 from sightline_local.store.metric_buffer import SLICE_S
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_local.backend import Backend
 
 DELAY_S = 15

@@ -1,8 +1,7 @@
 """Switches the faults of the shop, and reports each switch as the change of a feature flag."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
@@ -14,8 +13,6 @@ from sightline_demo.playground.faults import FAULTS, Fault
 from sightline_local.web.reported_changes import find_reported_changes
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_local.backend import Backend
 
 PROJECT_TAG = "sightline_project:shop"

@@ -1,7 +1,5 @@
 """Step 1: start the backend, Redis and six services."""
 
-from __future__ import annotations
-
 from sightline_demo import stack
 from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, StepResult

@@ -1,7 +1,5 @@
 """Step 2: push SLOs, monitors and a dashboard by Datadog's client, twice; the second push changes nothing."""
 
-from __future__ import annotations
-
 import json
 import math
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Step 3: customers shop, and no monitor alerts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_demo import root_cause, traffic

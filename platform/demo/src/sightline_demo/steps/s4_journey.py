@@ -1,7 +1,5 @@
 """Step 4: run the shop's journeys in a browser, and its probes."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

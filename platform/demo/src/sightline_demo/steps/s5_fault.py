@@ -1,7 +1,5 @@
 """Step 5: payments fail, a monitor pages, a message names the cause, and the alert recovers."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from functools import cache, partial

@@ -1,15 +1,12 @@
 """Step 6: summary and memory."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_demo import memory_usage, orphan_cleanup
 from sightline_demo.step_result import Check, StepResult
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_demo.context import RunContext
 
 TITLE = "summary"

@@ -1,7 +1,5 @@
 """The `shop` actions: faults of the shop's processes and databases, which need no help from its code."""
 
-from __future__ import annotations
-
 import re
 import signal
 import sqlite3
@@ -11,11 +9,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_demo import stack
+from sightline_demo.context import RunContext
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_demo.orphan_cleanup import signal_groups
 
 if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
     from sightline_demo.ports import Ports
 
 START_TIMEOUT_S = 120.0

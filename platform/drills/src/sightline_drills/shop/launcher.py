@@ -1,10 +1,9 @@
 """Starts a shop with a healthy history, and runs a drill on it."""
 
-from __future__ import annotations
-
 import asyncio
 import glob
 import tempfile
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import replace
@@ -13,10 +12,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.atomic_files import write_text
+from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
 from sightline_demo import launcher, stack, traffic
+from sightline_demo.context import RunContext
+from sightline_demo.interrupt import Interrupt
 from sightline_demo.options import Options
 from sightline_demo.steps import s2_push
 from sightline_drills.cause_watch import CauseWatch
@@ -26,21 +28,16 @@ from sightline_drills.runner import Runner
 from sightline_drills.shop.faults import START_TIMEOUT_S, ShopControl, list_variables
 from sightline_drills.shop.metric_backfill import seed_history
 from sightline_drills.shop.simulation import EXPORT_DELAY_S, ShopSource
+from sightline_drills.spec import Drill
+from sightline_drills.verdicts import DrillResult
+from sightline_local.backend import Backend
 from sightline_local.config.database import Database
 from sightline_local.server import Settings, serve
 from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from sightline_core.console import Console
-    from sightline_demo.context import RunContext
-    from sightline_demo.interrupt import Interrupt
     from sightline_drills.actions import ActionRunner
     from sightline_drills.shop.options import ShopOptions
-    from sightline_drills.spec import Drill
-    from sightline_drills.verdicts import DrillResult
-    from sightline_local.backend import Backend
 
 USERS = 100
 """So many that new customers keep arriving while others wait for a slow shop."""

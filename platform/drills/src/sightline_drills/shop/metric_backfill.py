@@ -1,16 +1,11 @@
 """Repeats the metrics of a measured time over the day before it."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_local.simulation.sample import Sample, read_sample, write_metrics
+from sightline_local.store import Store
 from sightline_local.store.metric_buffer import SLICE_S
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
 
 HISTORY = ((86_400, 7200, 1200), (7200, 600, 60), (600, 0, SLICE_S))
 """From and to so many seconds ago, and the step. A day is the longest window of the shop's alerts."""

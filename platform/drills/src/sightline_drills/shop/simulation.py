@@ -1,7 +1,5 @@
 """Watches the shop in real time at first, then on a simulated clock."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError

@@ -1,7 +1,5 @@
 """The resources of a cluster, named as kubectl does: `pods`, `pods/log`, `deployments.apps/scale`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

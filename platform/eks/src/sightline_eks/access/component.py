@@ -1,7 +1,6 @@
 """The component `access`: the RBAC objects, and the files that say what they allow."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_eks.access.declaration import DECLARATION, declare, dump_declaration
@@ -12,8 +11,6 @@ from sightline_eks.access.rbac_objects import build_objects, note_waivers
 from sightline_eks.model.component import HEADER, Component
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
     from sightline_eks.model.fleet import Environment
 
 

@@ -1,9 +1,7 @@
 """`ENV/access.yaml`: what the spec declares about access, so that rendered files can be checked without the spec."""
 
-from __future__ import annotations
-
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, field
 from typing import TYPE_CHECKING
 
@@ -14,8 +12,6 @@ from sightline_eks.model.field_types import Label
 from sightline_eks.model.spec import Grant, Persona, Waiver
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment
 

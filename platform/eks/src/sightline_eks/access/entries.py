@@ -1,15 +1,12 @@
 """The access entries of a cluster: the Kubernetes groups of each IAM role."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.spec import Grant
 

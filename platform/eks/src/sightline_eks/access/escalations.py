@@ -4,17 +4,10 @@ Beyond https://kubernetes.io/docs/concepts/security/rbac-good-practices/, these 
 with more rights than their users have.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sightline_eks.access.api_resources import KNOWN, REMOVE, VERBS, WRITE, split
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_eks.access.api_resources import Right
+from sightline_eks.access.api_resources import KNOWN, REMOVE, VERBS, WRITE, Right, split
 
 
 @dataclass(frozen=True, slots=True)

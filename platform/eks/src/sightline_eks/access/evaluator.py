@@ -3,20 +3,14 @@
 https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.typed_values import dig, items, mapping
-from sightline_eks.access.api_resources import KNOWN, VERBS, join, split
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_eks.access.api_resources import Right
+from sightline_eks.access.api_resources import KNOWN, VERBS, Right, join, split
 
 RBAC = "rbac.authorization.k8s.io"
 ADMIN_ROLE = "cluster-admin"

@@ -1,19 +1,15 @@
 """The matrix of who may do what, computed from access entries and RBAC objects."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_eks.access.api_resources import VERBS, split
+from sightline_eks.access.api_resources import VERBS, Right, split
 from sightline_eks.access.entries import CLUSTER_ADMIN, Entry, find_persona
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import ADMIN_ROLE, Evaluator
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_eks.access.api_resources import Right
     from sightline_eks.model.spec import Waiver
 
 Verbs = dict[str, tuple[str, ...]]

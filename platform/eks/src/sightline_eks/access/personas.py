@@ -1,7 +1,5 @@
 """The built-in personas, and what a persona may do with those that it includes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache

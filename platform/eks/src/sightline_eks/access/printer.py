@@ -1,8 +1,7 @@
 """The matrix as Markdown for a pull request, and as text for a terminal."""
 
-from __future__ import annotations
-
 import textwrap
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs import markdown
@@ -11,8 +10,6 @@ from sightline_eks.access.entries import PREFIX
 from sightline_eks.access.escalations import ESCALATIONS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from sightline_eks.access.matrix import Column, Verbs
     from sightline_eks.model.spec import Waiver
 

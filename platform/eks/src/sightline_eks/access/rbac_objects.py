@@ -1,8 +1,7 @@
 """The RBAC objects of the granted personas."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
@@ -16,8 +15,6 @@ from sightline_kube.reader import read_bundle
 from sightline_kube.rules.access import check_wide_rights
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_eks.access.declaration import Declaration
     from sightline_eks.model.component import Json
 

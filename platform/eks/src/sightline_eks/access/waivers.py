@@ -1,26 +1,23 @@
 """Findings about the waivers of a spec or of a rendered declaration."""
 
-from __future__ import annotations
-
+import datetime as dt
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, rule
+from sightline_core.yaml_document import Path
 from sightline_eks.access.api_resources import Right
 from sightline_eks.access.entries import BREAK_GLASS
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.personas import Personas, collect_rights, merge_personas
+from sightline_eks.model.spec import Access, Waiver
 
 if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Callable, Iterable, Iterator
-
-    from sightline_core.yaml_document import Path
     from sightline_eks.access.declaration import Declaration
-    from sightline_eks.model.spec import Access, Waiver
 
-    Place = Callable[[Path], Span]
-    """Returns the place of a path below `access`."""
+type Place = Callable[[Path], Span]
+"""Returns the place of a path below `access`."""
 
 
 def list_waived(waivers: Iterable[Waiver], persona: str) -> set[str]:

@@ -3,8 +3,6 @@
 `Data` is in base64, as the API server has it.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

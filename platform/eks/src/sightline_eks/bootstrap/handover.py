@@ -4,10 +4,10 @@ The owner of Argo CD hands over the agent's certificate. That of Redis is from a
 agent's, because the monitor of the certificates can only see that of Redis.
 """
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, cast
+from collections.abc import Mapping
+from pathlib import Path
+from typing import cast
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -19,16 +19,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.outputs.times import format_time, format_timestamp
 from sightline_eks.bootstrap.credentials import IssuedCertificates, decode, encode, read_secret
+from sightline_eks.bootstrap.kubectl import Cluster
 from sightline_eks.gitops.owner_files import SCRIPT
 from sightline_eks.model.argocd import CLIENT_TLS, REDIS, REDIS_CA, REDIS_TLS, name_environment
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_eks.bootstrap.kubectl import Cluster
-    from sightline_eks.model.external_hub import ExternalHub
-    from sightline_eks.model.fleet import Environment
+from sightline_eks.model.external_hub import ExternalHub
+from sightline_eks.model.fleet import Environment
 
 _ASK_OWNER = f"the owner of Argo CD runs the rendered {SCRIPT}; give its folder as --certificates"
 _CA_VALIDITY, _MAX_CLOCK_SKEW = dt.timedelta(days=36500), dt.timedelta(minutes=5)
@@ -64,7 +59,7 @@ def find_fault(client: Mapping[str, str], name: str, hub: ExternalHub, now: dt.d
     try:
         certificate = _load(client)
         key = serialization.load_pem_private_key(client["tls.key"].encode(), None)
-    except (KeyError, ValueError, TypeError, UnsupportedAlgorithm):
+    except KeyError, ValueError, TypeError, UnsupportedAlgorithm:
         return "it and its key must be in PEM, without a password"
     if key.public_key() != certificate.public_key():
         return "the key is that of another certificate"
@@ -86,7 +81,7 @@ def _is_issued_by(certificate: x509.Certificate, authorities: str) -> bool:
     for authority in authorities.split("-----END CERTIFICATE-----"):
         try:
             certificate.verify_directly_issued_by(_load({"tls.crt": f"{authority}-----END CERTIFICATE-----"}))
-        except (ValueError, TypeError, InvalidSignature):
+        except ValueError, TypeError, InvalidSignature:
             continue
         return True
     return False

@@ -1,10 +1,10 @@
 """Installs components as Argo CD would: `helm template`, then a server-side apply. No Helm release is left behind."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, TypeVar
+from pathlib import Path
+from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
 from sightline_core.errors import SightlineError
@@ -13,14 +13,10 @@ from sightline_core.yaml_document import load_all
 from sightline_eks.bootstrap.kubectl import ARGOCD_MANAGER, Cluster
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
     from sightline_eks.model.component import Component, Release
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.versions import Chart
 
-_T = TypeVar("_T")
 _PAUSE_S = 2
 _TRANSIENT_ERRORS = (
     "failed calling webhook",  # Its pod is starting, or its CA is not injected yet.
@@ -91,7 +87,7 @@ class Installer:
     def _apply(self, text: str, *options: str) -> list[str]:
         return self._retry(lambda: self.cluster.apply(text, ARGOCD_MANAGER, *options))
 
-    def _retry(self, attempt: Callable[[], _T]) -> _T:
+    def _retry[T](self, attempt: Callable[[], T]) -> T:
         deadline = self.clock() + self.timeout_s
         while True:
             try:

@@ -1,7 +1,5 @@
 """Runs kubectl with the permissions of the user. Objects go through standard input."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

@@ -1,9 +1,9 @@
 """What must hold before anything is changed. Nothing here writes."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -15,17 +15,14 @@ from sightline_eks.bootstrap.stack_outputs import read_endpoint
 from sightline_eks.component_registry import components_of
 from sightline_eks.gitops.owner_files import SCRIPT
 from sightline_eks.model.argocd import NAMESPACE
+from sightline_eks.model.component import Json
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import MANIFEST, SUMMARY, render_kubernetes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
     from sightline_eks.bootstrap.kubectl import Cluster
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment
 
 MARK = {"name": "sightline-environment", "namespace": "kube-system"}
 _MAX_LISTED = 10

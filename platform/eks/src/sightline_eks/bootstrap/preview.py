@@ -1,9 +1,8 @@
 """Finds what the steps would change in a cluster, and whose objects those are. Nothing here writes."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -14,13 +13,11 @@ from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.plan.diff import ABSENT, HIDDEN, Differ, FieldChange
 from sightline_eks.bootstrap.kubectl import LAST_APPLIED, OWN_MANAGER, Cluster, build_apply
 from sightline_eks.bootstrap.preconditions import MARK
+from sightline_eks.model.component import Json
 from sightline_eks.model.reader import CA
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.bootstrap.steps import Inputs, Step
-    from sightline_eks.model.component import Json
 
 LABELS = {Action.CREATE: "to create", Action.UPDATE: "to update", Action.KEEP: "unchanged"}
 _CONTENTS = "pods,deployments,statefulsets,daemonsets,replicasets,jobs,cronjobs,persistentvolumeclaims,secrets"

@@ -1,18 +1,15 @@
 """What the outputs of a stack say about its cluster."""
 
-from __future__ import annotations
-
 import base64
 import re
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import shell
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_eks.model.fleet import Environment
 
 _OUTPUT_PATTERNS = {

@@ -4,8 +4,6 @@ Nothing is changed until `prepare` has succeeded. Each step can be repeated, so 
 next.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from collections.abc import Callable, Iterator, Mapping

@@ -1,9 +1,8 @@
 """The way to a private endpoint: a port forwarding session of SSM, and a kubectl context for its local port."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -12,8 +11,6 @@ from sightline_eks.bootstrap.stack_outputs import read_endpoint, read_output
 from sightline_eks.model.flow_peers import HTTPS
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_eks.model.fleet import Environment
 
 _FIRST_PORT = 16443

@@ -1,7 +1,5 @@
 """The codes of findings that no rule makes: about the folder itself, and of stock tools."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 

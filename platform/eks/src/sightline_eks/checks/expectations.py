@@ -1,17 +1,14 @@
 """Compares settings with tables of what they must be."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import Finding
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
     from sightline_eks.checks.readers.yaml_node import Node
 
 _MAX_VALUE_LENGTH = 80

@@ -1,7 +1,5 @@
 """Finds what a folder of the command line stands for, and compares rendered files with their specs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import zip_longest

@@ -1,7 +1,6 @@
 """Finds the files that were changed after they were rendered. `read_rendered` reports missing and added files."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity
@@ -11,8 +10,6 @@ from sightline_eks.render.digests import hash_file, hash_summary
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 

@@ -1,7 +1,5 @@
 """Compares what an own add-on creates with what its entry in the spec declares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Finds the stock tools, and runs them on copies of the files, without the user's configuration or credentials."""
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Runs the stock tools in parallel and the own rules, and collects their findings."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,15 +1,12 @@
 """Prints the reasons of `readiness`, `preflight` and `status`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.tables import format_table
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_core.console import Console
     from sightline_eks.commands._specs import Specs
     from sightline_eks.operations.live_checks import Report

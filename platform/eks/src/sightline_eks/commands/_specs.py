@@ -1,21 +1,18 @@
 """Loads the specs for a command, and adds their warnings to its JSON."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-    from pathlib import Path
-
     from sightline_core.console import Console
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.model.fleet import Fleet
 
 

@@ -1,7 +1,5 @@
 """Print who may do what in each cluster, and who can gain further rights."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -7,9 +7,8 @@ fields that it will change.
 With a hub elsewhere, give --certificates. That hub's cluster is neither read nor written.
 """
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -29,8 +28,6 @@ from sightline_eks.commands._options import (
 from sightline_eks.commands._specs import Specs, load_specs
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_core.plan.changes import Plan
     from sightline_eks.bootstrap.preview import ObjectChange
     from sightline_eks.bootstrap.steps import Inputs, Step

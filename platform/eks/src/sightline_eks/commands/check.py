@@ -5,8 +5,6 @@ and compared with the specs, and the folders of their applications are checked. 
 and a change that a deployed environment cannot make is an error. Exit code 1 if there are errors.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 It runs until you press Ctrl-C. It needs kubectl, the AWS CLI and its Session Manager plugin.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,9 +4,8 @@ Exit code 1 if an estimate is above its budget, or cannot be compared with it be
 prices replace ours; they are for an hour, but `key`, `hosted_zone` and `gp3` (a GiB) for a month:
 """
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -21,8 +20,6 @@ from sightline_eks.commands._options import RENDERED, env_option, folder_argumen
 from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_eks.model.fleet import Environment
     from sightline_eks.operations.cost import Estimate
     from sightline_eks.operations.rendered_files import Rendering

@@ -4,8 +4,7 @@ It ends with the effects on each running environment, such as restarted pods or 
 To see what a pull request changes, give --rendered the folder of its base branch. Exit code 1 if there are differences.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -18,8 +17,6 @@ from sightline_eks.commands._options import RENDERED, env_option, folder_argumen
 from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.plan.changes import Plan
     from sightline_eks.operations.changes.effects.model import Effect
     from sightline_eks.operations.changes.template_diff import ObjectChange

@@ -1,7 +1,5 @@
 """Write specs to start from: nonprod, prod, and a hub or the addresses of your own Vault and Argo CD."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -4,22 +4,19 @@ Known digests are kept, and unused ones removed. Exit code 1 if a look-up fails.
 An image that is looked up gets a warning if the nodes cannot pull or run it.
 """
 
-from __future__ import annotations
-
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from sightline_core.console import Console
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._options import env_option, folder_argument, json_option
 from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_core.errors import SightlineError
     from sightline_eks.images import Entry
 
 

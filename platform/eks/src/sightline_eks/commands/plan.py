@@ -5,9 +5,8 @@ seen. Nothing is changed. Each environment has its own account, so name one with
 --profile. Exit code 1 if there are changes, or if the stack has failed or is busy.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -19,8 +18,6 @@ from sightline_eks.commands._options import RENDERED, allow_option, env_option, 
 from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_eks.operations.changes.deployment import Deployment
 
 

@@ -5,8 +5,6 @@ groups. It changes nothing. Exit code 1 if a check fails, 2 if AWS cannot be ask
 could not be checked.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

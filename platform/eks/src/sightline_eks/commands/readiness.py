@@ -4,10 +4,9 @@ Without --to, the version in the spec is judged, which fails 60 days before its 
 of AWS; what only AWS knows is listed as unknown. Exit code 1 if an environment is not ready.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -19,8 +18,6 @@ from sightline_eks.commands._reasons import list_rows, print_rows
 from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_eks.operations.readiness.verdict import Verdict
 
 

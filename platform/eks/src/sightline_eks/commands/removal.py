@@ -4,11 +4,9 @@ The account is only read, and the steps are those that remain: after a failure, 
 data are printed as comments, so that pasting does not run them. Exit code 1 if the stack has failed or is busy.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -16,9 +14,6 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._options import RENDERED, folder_argument, json_option, one_env_option
 from sightline_eks.commands._specs import load_specs
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("removal", help=__doc__)

@@ -3,22 +3,16 @@
 It says what the change does to a running environment, and warns if it cannot be deployed.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
 from sightline_eks.commands._specs import Specs, load_specs
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
 
 _MAX_LISTED = 30
 

@@ -5,8 +5,6 @@ reads no Secret; the persona `viewer` is enough. Exit code 1 if a check fails, 2
 3 if nothing fails but something could not be checked.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 from pathlib import Path
 

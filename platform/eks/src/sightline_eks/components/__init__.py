@@ -3,17 +3,14 @@
 Each module or package has `build(env)`, which yields those that it adds to an environment.
 """
 
-from __future__ import annotations
-
 import pkgutil
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import lru_cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_eks.model.component import Component, Json
     from sightline_eks.model.fleet import Environment, Fleet
 

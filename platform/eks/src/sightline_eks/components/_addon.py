@@ -1,7 +1,5 @@
 """What the values, flows and policies of the cluster's add-ons have in common."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_aws import iam

@@ -1,18 +1,15 @@
 """An init container that reads secrets from Vault into files. It needs no injector, which the hub lacks."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs import shell
 from sightline_eks.components._addon import reserve
 from sightline_eks.model import secret_injection as vault
+from sightline_eks.model.component import Json, Secret, VaultRole
 from sightline_kube.builders import CONTAINER_SECURITY
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_eks.model.component import Json, Secret, VaultRole
     from sightline_eks.model.fleet import Environment
 
 KEY_FOLDER = "/run/datadog"

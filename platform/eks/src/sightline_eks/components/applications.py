@@ -1,14 +1,11 @@
 """The user's applications: a namespace each, and a folder of the repository."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Component, Namespace, Permits
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 

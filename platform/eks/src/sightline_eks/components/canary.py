@@ -5,8 +5,7 @@ One server judges all applications of a cluster from a namespace of its own, so 
 https://github.com/argoproj/argo-helm/tree/argo-rollouts-2.41.0/charts/argo-rollouts
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -19,8 +18,6 @@ from sightline_slo.canary import manifests
 from sightline_slo.canary.model import DEFAULT_WAIT_S
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 ROLLOUTS = "argo-rollouts"

@@ -3,8 +3,7 @@
 The CA is not in Vault, because Vault needs a certificate to start, and Argo CD needs one to install Vault.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components._addon import (
@@ -30,8 +29,6 @@ from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import HOSTNAME, build_spread_constraint
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment, ImageRef
 
 _WEBHOOK_PORT = 10260

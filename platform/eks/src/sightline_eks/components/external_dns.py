@@ -3,20 +3,13 @@
 https://kubernetes-sigs.github.io/external-dns/latest/docs/tutorials/aws/
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_eks.components import _addon
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release
-from sightline_eks.model.fleet import STACK_TAG
+from sightline_eks.model.fleet import STACK_TAG, Environment, ImageRef
 from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.frontends import list_published_hosts
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.fleet import Environment, ImageRef
 
 NAME = "external-dns"
 PODS = _addon.select_pods(NAME)

@@ -3,8 +3,7 @@
 https://github.com/kubernetes-sigs/metrics-server/tree/master/charts/metrics-server
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -12,8 +11,6 @@ from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Name
 from sightline_eks.model.flow_peers import KUBELET, Peers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 NAME = "metrics-server"

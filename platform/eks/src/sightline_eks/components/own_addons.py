@@ -1,7 +1,6 @@
 """A team's own add-ons: those that Argo CD installs, and the webhooks of further EKS add-ons."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components._addon import reach_api_server
@@ -9,8 +8,6 @@ from sightline_eks.model.component import Component, Flow, Namespace, Permits, P
 from sightline_eks.model.flow_peers import DNS, HTTPS, POD_IDENTITY, Peers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.addon_spec import EksAddon, OwnAddon
     from sightline_eks.model.fleet import Environment
 

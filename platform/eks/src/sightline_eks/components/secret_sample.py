@@ -1,7 +1,6 @@
 """A pod that gets a secret from Vault and logs each new version of it: a test of the whole path, and an example."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Component, Json, Namespace, Pods, Secret, VaultRole
@@ -9,8 +8,6 @@ from sightline_eks.model.secret_injection import SECRETS_FOLDER, build_annotatio
 from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_pod_security, build_service_account
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 NAME = "secret-sample"

@@ -3,8 +3,7 @@
 https://github.com/kubernetes-sigs/aws-ebs-csi-driver/blob/master/docs/parameters.md
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.model import fixed_settings
@@ -12,8 +11,6 @@ from sightline_eks.model.argocd import RECREATED
 from sightline_eks.model.component import STORAGE_CLASS, Component
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 

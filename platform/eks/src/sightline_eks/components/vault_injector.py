@@ -1,8 +1,7 @@
 """The Vault Agent Injector, which adds an agent of the central Vault to the pods that ask for one."""
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -13,8 +12,6 @@ from sightline_eks.model.secret_injection import auth_path, vault_address
 from sightline_kube.builders import CONTAINER_SECURITY, ZONE, build_object, build_pod_security, build_spread_constraint
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 NAME = "vault-injector"

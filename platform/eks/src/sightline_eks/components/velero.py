@@ -6,8 +6,7 @@ controller nor a privileged agent on its nodes.
 https://github.com/velero-io/velero-plugin-for-aws
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_aws.needs import AwsNeeds, Bucket, Grant, Key, Role
@@ -17,8 +16,6 @@ from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment, ImageRef
 
 NAME = "velero"

@@ -9,9 +9,8 @@ The AppProjects in `projects` say which repositories, namespaces and kinds an en
 The owner of a hub elsewhere gets the projects and the ApplicationSets as `owner_files`.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.json_output import dumps
@@ -31,13 +30,11 @@ from sightline_eks.model.argocd import (
     name_fleet,
 )
 from sightline_eks.model.component import Component, Json, Namespace, Permits
+from sightline_eks.model.external_hub import ExternalArgoCd
 from sightline_eks.model.own_sources import list_own_sources
 from sightline_kube.manifests import CLUSTER_SCOPED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_eks.model.external_hub import ExternalArgoCd
     from sightline_eks.model.fleet import Environment, Fleet
 
 

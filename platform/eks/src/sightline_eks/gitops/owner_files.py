@@ -7,8 +7,7 @@ hub/argocd/manifests/principal.yaml     unless there is a principal
 hub/argocd/follow-git.yaml              optional: an Application that applies `gitops`
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
@@ -22,8 +21,6 @@ from sightline_eks.model.external_hub import OWNERS_FOLDER, ExternalArgoCd
 from sightline_eks.model.versions import DATA
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_eks.model.fleet import Environment, Fleet
 
 FOLDER = f"{OWNERS_FOLDER}/argocd"

@@ -7,8 +7,7 @@ An application with its own revision is released without a promotion. Its whole 
 ApplicationSet, where it replaces that of the file: a revision never meets the repository or path of another commit.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import AUTOSCALED
@@ -16,8 +15,6 @@ from sightline_eks.model.own_sources import list_own_sources
 from sightline_eks.model.spec import ROLLOUT
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.component import Component, Json
     from sightline_eks.model.fleet import Environment
 

@@ -1,7 +1,5 @@
 """Looks up the digests of images, and keeps them in the lock file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import closing
 from dataclasses import dataclass

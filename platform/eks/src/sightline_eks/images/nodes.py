@@ -1,7 +1,5 @@
 """Finds the images that the nodes cannot pull or run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus

@@ -3,8 +3,6 @@
 https://github.com/opencontainers/image-spec/blob/main/image-index.md
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

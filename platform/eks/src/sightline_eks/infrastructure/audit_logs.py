@@ -5,8 +5,6 @@ https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/SubscriptionFilters.htm
 https://docs.aws.amazon.com/firehose/latest/dev/controlling-access.html
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from sightline_aws import iam

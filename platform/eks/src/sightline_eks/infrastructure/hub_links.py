@@ -3,18 +3,15 @@
 Spokes have no links with each other, and a peering forwards nothing to a third VPC.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from ipaddress import IPv4Network, collapse_addresses
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.flow_peers import HTTPS
-from sightline_eks.model.subnets import HUB_PORTS
+from sightline_eks.model.subnets import HUB_PORTS, Purpose, Subnets
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.subnets import Purpose, Subnets
 
 _WHY = {"vault": "logins and secrets at Vault", "argocd-agent": "the Argo CD agent calls the principal"}
 

@@ -3,8 +3,6 @@
 https://docs.aws.amazon.com/ec2/latest/instancetypes/instance-type-names.html
 """
 
-from __future__ import annotations
-
 import re
 
 _GRAVITON = re.compile(r"a1\.|[a-z]+[0-9]+g|p[0-9]+e-gb")

@@ -3,8 +3,6 @@
 CloudFormation replaces a resource whose logical ID changes, so these must stay the same in all releases.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_aws.names import identifier

@@ -4,23 +4,17 @@ Keys, buckets and roles are CloudFormation already, and contain users' text, in 
 So they are added to the synthesized template.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from sightline_aws import iam
 from sightline_aws.cloudformation import format_template, make_replica_output, replica_template
 from sightline_aws.names import identifier
+from sightline_aws.needs import AwsNeeds
 from sightline_aws.resources import Host, Stack, arn_of, make_pod_role
 from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.audit_logs import make_delivery
 from sightline_eks.infrastructure.names import CLUSTER, format_arn, list_tags
 from sightline_eks.infrastructure.role_limits import list_denials
-
-if TYPE_CHECKING:
-    from sightline_aws.needs import AwsNeeds
-    from sightline_eks.model.component import Json, PodRole
-    from sightline_eks.model.fleet import Environment
+from sightline_eks.model.component import Json, PodRole
+from sightline_eks.model.fleet import Environment
 
 _TAGGED = {
     "AWS::CloudTrail::Trail",

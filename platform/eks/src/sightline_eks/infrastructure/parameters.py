@@ -5,8 +5,6 @@ A peering needs both VPCs, so the order is: the hub, each spoke with `HubVpcId`,
 name servers. So it comes with the second deployment of its stack, by `ZoneDelegated`.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_eks.infrastructure.names import name_resource

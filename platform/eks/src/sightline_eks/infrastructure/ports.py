@@ -5,27 +5,22 @@ load balancer, `PREFIX-GROUP`, in the annotation `security-groups`. Security gro
 service and the Pod Identity agent.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from ipaddress import IPv4Network, collapse_addresses
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from sightline_eks.component_registry import components_of
 from sightline_eks.components.shop.topology import ENTRANCE
 from sightline_eks.infrastructure.hub_links import list_links, list_spokes
 from sightline_eks.model.component import Addresses, Pods
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.flow_peers import HTTPS, KUBELET, Peers
 from sightline_eks.model.frontends import Frontend, list_frontends, name_shared_group
 from sightline_eks.model.remote_hosts import list_ports
 from sightline_eks.model.spec import Application, list_connection_owners
 from sightline_eks.model.subnets import HUB_PORTS, Subnets
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_eks.model.fleet import Environment
 
 Group = str
 """A key of `GROUPS`, the group of a frontend with `allow_from`, or the ID of a group outside the stack."""

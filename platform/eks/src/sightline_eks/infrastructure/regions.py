@@ -1,7 +1,5 @@
 """Where regions differ."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from importlib.util import find_spec

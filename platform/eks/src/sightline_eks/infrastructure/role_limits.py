@@ -4,18 +4,15 @@ The makers' policies cover all volumes, snapshots, listeners and network interfa
 that the controllers always set, so they also fit a cluster that gets a neighbour later.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_aws import iam
 from sightline_eks.components import karpenter, load_balancer_controller, velero
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS
+from sightline_eks.model.component import Json, PodRole
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json, PodRole
     from sightline_eks.model.fleet import Environment
 
 _ELB = "elasticloadbalancing"

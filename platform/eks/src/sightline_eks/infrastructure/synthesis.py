@@ -1,22 +1,17 @@
 """Runs the CDK, without the network, credentials or a Node of the system."""
 
-from __future__ import annotations
-
 import json
 import os
 from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING
 
 from sightline_aws.cloudformation import format_template
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_eks.infrastructure import needs
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment
+from sightline_eks.model.component import Json
+from sightline_eks.model.fleet import Environment
 
 _SECTIONS = ("Parameters", "Rules", "Conditions", "Resources", "Outputs")
 _MAX_RESOURCES = 500

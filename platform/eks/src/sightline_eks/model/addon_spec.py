@@ -1,7 +1,5 @@
 """The fields for a team's own add-ons, and those that they share with applications."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import field

@@ -4,17 +4,14 @@ A release of the AMIs is named by its date, and has images only for the minors t
 https://github.com/awslabs/amazon-eks-ami/blob/v20260724/CHANGELOG.md
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from typing import TYPE_CHECKING, Literal
 
-from sightline_eks.model.versions import order_minor, read_builtin_versions
+from sightline_eks.model.versions import Versions, order_minor, read_builtin_versions
 
 if TYPE_CHECKING:
     from sightline_eks.model.spec import EnvironmentSpec
-    from sightline_eks.model.versions import Versions
 
 FAMILY = "al2023"
 FIX = "pin a release that has this version: see docs/runbooks/eks/upgrade.md"

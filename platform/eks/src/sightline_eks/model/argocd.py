@@ -1,7 +1,5 @@
 """The names that Argo CD's components, the Applications and `sightline eks bootstrap` share."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_kube import builders

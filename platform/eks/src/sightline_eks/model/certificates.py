@@ -1,7 +1,5 @@
 """Takes the certificates from a CA file that someone else wrote."""
 
-from __future__ import annotations
-
 import re
 import ssl
 

@@ -4,15 +4,13 @@ Namespaces, network policies, security groups, IAM roles, Vault's roles and the 
 declarations.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal
 
 from sightline_core.spec import spec_class
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
     from ipaddress import IPv4Network
 
     from sightline_aws.needs import AwsNeeds

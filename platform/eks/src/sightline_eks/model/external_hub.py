@@ -1,21 +1,17 @@
 """A hub that exists elsewhere: a Vault and an Argo CD that others run, each given by its address and its CA."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address
-from typing import TYPE_CHECKING, Annotated, Literal
+from typing import Annotated, Literal
 
 from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.yaml_document import Located
 from sightline_eks.model.field_types import DNS_LABEL, Cidr, Label
 from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.spec import Shared
 from sightline_eks.model.subnets import HubService, is_public
-
-if TYPE_CHECKING:
-    from sightline_core.yaml_document import Located
 
 VERSION = "sightline/eks-hub/v1"
 OWNERS_FOLDER = "hub"

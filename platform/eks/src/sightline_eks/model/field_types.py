@@ -1,7 +1,5 @@
 """The types of the specs' fields, each with its format and its help."""
 
-from __future__ import annotations
-
 import datetime as dt
 from ipaddress import IPv4Network
 from typing import Annotated, Literal

@@ -3,8 +3,6 @@
 A rule does not notice a weaker value here, so tests/eks/test_fixed_settings.py states the secure values again.
 """
 
-from __future__ import annotations
-
 from sightline_eks.model.argocd import FOR_AGENTS
 from sightline_eks.model.component import INJECTION, Json
 

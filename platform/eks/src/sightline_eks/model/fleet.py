@@ -1,25 +1,21 @@
 """All environments with what they share: the one input of rendering."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Span
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
-from sightline_eks.model.spec import Hub
+from sightline_core.yaml_document import Located
+from sightline_eks.model.spec import EnvironmentSpec, Hub, Shared
 from sightline_eks.model.subnets import HUB_PORTS, AddressPlan, HubService
+from sightline_eks.model.versions import Versions
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_aws.needs import AwsNeeds
-    from sightline_core.diagnostics import Span
-    from sightline_core.yaml_document import Located
     from sightline_eks.model.external_hub import ExternalHub
-    from sightline_eks.model.spec import EnvironmentSpec, Shared
-    from sightline_eks.model.versions import Versions
     from sightline_signing.policy.model import Policy
 
 STACK_TAG = "sightline-stack"

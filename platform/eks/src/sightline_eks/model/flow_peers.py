@@ -1,7 +1,5 @@
 """The peers and ports that several components name in their flows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """How clients reach the shop and the applications: host, certificate and the load balancer's security group."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The section `network` of an environment's spec: a new or an existing VPC."""
 
-from __future__ import annotations
-
 from dataclasses import field
 from ipaddress import IPv4Network
 from typing import Annotated, Literal

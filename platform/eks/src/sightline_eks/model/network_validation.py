@@ -1,8 +1,8 @@
 """Finds mistakes in the description of an existing VPC, in routes and in the range of Services, without asking AWS."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterator, Sequence
+from ipaddress import IPv4Network
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity
@@ -12,9 +12,6 @@ from sightline_eks.model.subnets import PRIVATE_NETWORKS, SERVICE_CIDR
 from sightline_eks.model.validation import Problem, apply_rules
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-    from ipaddress import IPv4Network
-
     from sightline_core.spec import Spec
     from sightline_core.yaml_document import Path
     from sightline_eks.model.network_spec import Network, Subnet

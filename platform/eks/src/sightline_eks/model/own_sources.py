@@ -1,7 +1,5 @@
 """The applications that have their own revision or repository."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

@@ -10,8 +10,6 @@ FOLDER/outputs/NAME.json    the outputs of a deployed stack, as `aws cloudformat
 FOLDER/outputs/ca.crt       the certificate of the hub's CA, written by `sightline eks bootstrap`
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

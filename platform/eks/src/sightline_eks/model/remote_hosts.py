@@ -1,12 +1,7 @@
 """The hosts and ports of Git repositories, Helm repositories and registries."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+from collections.abc import Iterable
 
 _ADDRESS = re.compile(r"(?:(?P<scheme>\w+)://)?(?P<user>[^@/]*@)?(?P<host>[^:/]*)(?::(?P<port>[^/]*))?")
 _HTTPS = 443

@@ -3,8 +3,6 @@
 https://github.com/argoproj/argo-cd/blob/v3.4.7/util/versions/tags.go
 """
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.codes import Code

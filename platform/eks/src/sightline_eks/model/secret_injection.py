@@ -4,15 +4,12 @@ An injected pod needs a namespace with `injection`, the annotations, the token's
 mount), and a `seccompProfile` for the whole pod: the injector sets all else that the restricted profile requires.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Literal
 
 from sightline_core.spec import spec_class
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_eks.model.component import Json, Secret, VaultRole
     from sightline_eks.model.fleet import Environment
 

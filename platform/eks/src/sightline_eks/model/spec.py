@@ -1,7 +1,5 @@
 """The fields of an environment's spec: one cluster in an AWS account."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import field

@@ -3,8 +3,6 @@
 Three quarters are for nodes and pods. A subnet cannot be resized, so this plan must never change for a given network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import IPv4Network, collapse_addresses

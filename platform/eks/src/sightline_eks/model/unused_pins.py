@@ -1,19 +1,16 @@
 """Finds the entries of a user's tables of versions that nothing reads."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
+from sightline_core.spec import Spec
 from sightline_core.suggestions import did_you_mean
 from sightline_eks.model.amis import FAMILY, name_group_pin
 from sightline_eks.model.versions import Versions, order_minor, read_builtin_versions
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.spec import Spec
     from sightline_eks.model.spec import EnvironmentSpec
     from sightline_eks.model.validation import Problem
 

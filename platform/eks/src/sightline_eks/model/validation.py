@@ -1,22 +1,19 @@
 """Finds mistakes in specs whose fields have the right types."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Network
 from itertools import combinations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.rules import Finding, Rule
 from sightline_eks.model.frontends import list_published_hosts
 from sightline_eks.model.subnets import PRIVATE_NETWORKS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.spec import Spec
     from sightline_core.yaml_document import Located, Path
     from sightline_eks.model.spec import EnvironmentSpec

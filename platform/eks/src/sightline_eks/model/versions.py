@@ -1,7 +1,5 @@
 """The table of versions: `data/versions.yaml`, and the entries that a user's file replaces."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import field
 from functools import cache

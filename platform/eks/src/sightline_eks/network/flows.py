@@ -3,8 +3,8 @@
 `declare` writes them in the format of `sightline kube flows`, which compares them with the policies.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from ipaddress import IPv4Network
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
@@ -15,9 +15,6 @@ from sightline_eks.model.frontends import Frontend
 from sightline_kube.flows.declarations import VERSION
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-    from ipaddress import IPv4Network
-
     from sightline_eks.model.fleet import Environment
 
 

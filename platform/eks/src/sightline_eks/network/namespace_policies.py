@@ -4,9 +4,7 @@ A namespace gets a Pod Security Standard, a default deny and one policy for each
 gets a quota.
 """
 
-from __future__ import annotations
-
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
@@ -17,8 +15,6 @@ from sightline_kube.builders import build_object
 from sightline_kube.network_policies import INTERNET_PEER, build_network_policy, build_pod_peer, build_ports, split_port
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_eks.model.fleet import Environment
 
 _DEFAULT = Namespace("default")

@@ -1,7 +1,5 @@
 """Asks AWS, page by page and each question once."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Any
 

@@ -1,18 +1,13 @@
 """The checks of an account or a cluster, and their report. What could not be read never counts as passed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
-from typing import Generic, TypeVar
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.operations.readiness.model import Reason
-
-Target = TypeVar("Target")
 
 FAILED = Code(
     "EKS400",
@@ -49,7 +44,7 @@ def unknown(text: str) -> Reason:
 
 
 @dataclass(frozen=True)
-class Check(Generic[Target]):
+class Check[Target]:
     """One question to an account or a cluster.
 
     Args:
@@ -115,7 +110,7 @@ class Report:
                 yield Diagnostic.warning(NOT_CHECKED, f"not checked: {reason.text}", fix=f"see {self.link(reason)}")
 
 
-def run_checks(target: Target, identity: Check[Target], checks: Iterable[Check[Target]]) -> tuple[Reason, ...]:
+def run_checks[Target](target: Target, identity: Check[Target], checks: Iterable[Check[Target]]) -> tuple[Reason, ...]:
     """Return the reasons of all checks. Unless `identity` proves that the target is the right one, no other runs."""
     reasons = identity.run(target)
     if any(reason.status in {"fail", "unknown"} for reason in reasons):

@@ -1,7 +1,5 @@
 """The rendered files of an environment, from its spec or from a folder. Values of the wrong type count as missing."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

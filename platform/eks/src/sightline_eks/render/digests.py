@@ -3,8 +3,6 @@
 They reveal edits by hand. They are not a signature: whoever can edit a file can also compute its digest.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,25 +1,20 @@
 """What the specs declare about an environment, for the commands that only read rendered files."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from dataclasses import asdict
-from typing import TYPE_CHECKING
 
 from sightline_eks.component_registry import components_of
 from sightline_eks.components.kyverno import POLICIES
 from sightline_eks.infrastructure.needs import list_endpoints, list_needs
 from sightline_eks.infrastructure.ports import list_rules
+from sightline_eks.model.component import Component, Json
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.frontends import Frontend, list_frontends
+from sightline_eks.model.network_spec import Network
 from sightline_eks.model.own_sources import list_own_sources
 from sightline_eks.model.secret_injection import vault_layout
 from sightline_eks.model.subnets import HUB_PORTS, SERVICE_CIDR
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Component, Json
-    from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.network_spec import Network
 
 SUMMARY_VERSION = "sightline/eks-environment/v1"
 

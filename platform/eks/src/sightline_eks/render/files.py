@@ -7,22 +7,16 @@ ENV/kubernetes/COMPONENT/manifests/      our own objects, or a Kustomize overlay
 …                                        the further files of components
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core import yaml_writer
 from sightline_core.json_output import dumps
 from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.needs import render_replicas
 from sightline_eks.model.component import HEADER, Component
+from sightline_eks.model.fleet import Environment
 from sightline_eks.render.digests import add_digests
 from sightline_eks.render.environment_json import summarise
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.fleet import Environment
 
 MANIFEST = ".sightline-eks"
 """The list of the written files."""

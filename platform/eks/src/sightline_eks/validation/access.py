@@ -1,30 +1,31 @@
 """Finds mistakes in the section `access` of the specs."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import suggestion
 from sightline_eks.access.api_resources import CLUSTER_SCOPED, KNOWN, VERBS, is_built_in, split
 from sightline_eks.access.entries import BREAK_GLASS
 from sightline_eks.access.escalations import ESCALATIONS
-from sightline_eks.access.personas import collect_further_rights, list_included, merge_personas, read_builtin_personas
-from sightline_eks.access.waivers import check_unused, list_escalations, list_waived
+from sightline_eks.access.personas import (
+    Personas,
+    collect_further_rights,
+    list_included,
+    merge_personas,
+    read_builtin_personas,
+)
+from sightline_eks.access.waivers import Place, check_unused, list_escalations, list_waived
 from sightline_eks.components import declared_parts
 from sightline_eks.model.field_types import DNS_LABEL
+from sightline_eks.model.fleet import Environment, Fleet
+from sightline_eks.model.spec import Access, Permission
 from sightline_eks.vault import component as vault
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.access.personas import Personas
-    from sightline_eks.access.waivers import Place
-    from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_eks.model.spec import Access, Permission
     from sightline_eks.model.validation import Problem
 
 _CUSTOM_RESOURCE = re.compile(rf"{DNS_LABEL}(\.{DNS_LABEL}){{2,}}(/{DNS_LABEL})?")

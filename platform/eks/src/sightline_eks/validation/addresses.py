@@ -1,20 +1,13 @@
 """Finds names that pods cannot resolve, and ports that cannot be opened."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_eks.component_registry import components_of
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.remote_hosts import find_host, find_port, is_in_zone
 from sightline_eks.model.validation import CONFLICT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
-    from sightline_eks.model.fleet import Environment, Fleet
 
 HIDDEN_NAME = Code(
     "EKS069",

@@ -1,27 +1,21 @@
 """Finds mistakes in the hosts and connections of the shop and the applications."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from ipaddress import IPv4Network
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import rule
+from sightline_core.yaml_document import Path
 from sightline_eks.infrastructure.names import format_arn, name_resource
 from sightline_eks.infrastructure.ports import ANYWHERE
+from sightline_eks.model.addon_spec import Connection
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.frontends import Frontend, list_frontends, list_published_hosts
 from sightline_eks.model.spec import list_connection_owners
 from sightline_eks.model.subnets import is_public
 from sightline_eks.model.validation import Problem, apply_rules
 from sightline_eks.validation.name_collisions import list_earlier
 from sightline_kube.flows.ports import MAX_PORT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from ipaddress import IPv4Network
-
-    from sightline_core.yaml_document import Path
-    from sightline_eks.model.addon_spec import Connection
-    from sightline_eks.model.fleet import Environment, Fleet
 
 _MAX_COMMON_NAME_LENGTH = 64  # of the first name in a certificate of ACM
 

@@ -1,20 +1,14 @@
 """Compares what the platform's pods request with the system nodes, and with Karpenter's limit."""
 
-from __future__ import annotations
-
 import math
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_eks.components.karpenter import NODE_CPUS
+from sightline_eks.model.fleet import Environment
 from sightline_eks.validation.node_sizes import GIB_PER_CPU, MIN_PLAIN_PODS_OF_LARGE, NodeSize, Resources, find_size
 from sightline_eks.validation.workloads import Workload, list_workloads, sum_requests
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_eks.model.fleet import Environment
 
 SMALL_NODES = Code(
     "EKS065",

@@ -1,20 +1,13 @@
 """Checks what a company adds to an environment: tags, a permissions boundary, and networks that reach the API."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import rule
-from sightline_eks.model.fleet import STACK_TAG
+from sightline_eks.model.fleet import STACK_TAG, Environment, Fleet
 from sightline_eks.model.subnets import is_public
 from sightline_eks.model.validation import Problem, apply_rules
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.fleet import Environment, Fleet
 
 _MAX_TAGS = 25
 """AWS allows 50 on a resource. Sightline, the EBS driver and Velero put about 20 of their own on a snapshot."""

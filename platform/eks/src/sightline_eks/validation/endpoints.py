@@ -1,9 +1,8 @@
 """Checks the services of interface endpoints against the CDK's list."""
 
-from __future__ import annotations
-
 import re
 import tarfile
+from collections.abc import Iterator
 from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
@@ -14,8 +13,6 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 UNKNOWN_ENDPOINT = Code(

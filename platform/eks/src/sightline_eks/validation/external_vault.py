@@ -1,26 +1,19 @@
 """Finds mistakes in what a Vault elsewhere is told to trust: `vault.roles`, and the issuers in the saved outputs."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.suggestions import suggestion
 from sightline_eks.components import declared_parts
-from sightline_eks.model.external_hub import HTTPS_URL
+from sightline_eks.model.component import Component
+from sightline_eks.model.external_hub import HTTPS_URL, ExternalHub
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.reader import STACK_NAME
 from sightline_eks.model.secret_injection import auth_path
 from sightline_eks.vault.codes import CROSSING, INVALID_ISSUER, INVALID_ROLE
 from sightline_eks.vault.derived_spec import list_roles
 from sightline_eks.vault.support import check_support
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_eks.model.component import Component
-    from sightline_eks.model.external_hub import ExternalHub
-    from sightline_eks.model.fleet import Environment, Fleet
 
 
 def validate_external_vault(fleet: Fleet) -> Iterator[Diagnostic]:

@@ -1,27 +1,21 @@
 """Finds the mistakes in specs that only the list of components, or Argo CD, would show."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping, Sequence
 from zoneinfo import available_timezones
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.suggestions import suggestion
 from sightline_eks.gitops.sources import PLATFORM
+from sightline_eks.model.component import Component
 from sightline_eks.model.external_hub import METADATA_KEY, ExternalHub
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.validation import apply_rules
 from sightline_eks.model.versions import INVALID
 from sightline_eks.validation import own_addons
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_eks.model.component import Component
-    from sightline_eks.model.fleet import Environment, Fleet
 
 TAKEN_NAME = Code(
     "EKS030",

@@ -1,26 +1,20 @@
 """Finds the mistakes around a hub elsewhere, and environments that share an account."""
 
-from __future__ import annotations
-
-from ipaddress import IPv4Address
+from collections.abc import Iterator
+from ipaddress import IPv4Address, IPv4Network
 from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic
-from sightline_eks.model.external_hub import OWNERS_FOLDER, SECTIONS
+from sightline_core.diagnostics import Diagnostic, Span
+from sightline_eks.model.external_hub import OWNERS_FOLDER, SECTIONS, ExternalArgoCd, ExternalVault
 from sightline_eks.model.subnets import is_public
 from sightline_eks.model.validation import CONFLICT
 from sightline_kube.network_policies import list_public_networks
 from sightline_secops.commands import watch
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from ipaddress import IPv4Network
-
-    from sightline_core.diagnostics import Span
-    from sightline_eks.model.external_hub import ExternalArgoCd, ExternalVault
     from sightline_eks.model.fleet import Environment, Fleet
 
 UNREACHABLE = Code(

@@ -1,22 +1,19 @@
 """Finds keys, buckets and roles that cannot be part of a stack, or not together."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from sightline_aws.names import replica_bucket
+from sightline_aws.needs import AwsNeeds
+from sightline_core.yaml_document import Path
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, OWN_KEYS, OWN_ROLES, name_key_alias
 from sightline_eks.infrastructure.needs import list_needs, list_pod_roles, name_account
 from sightline_eks.infrastructure.regions import read_instance_offerings
+from sightline_eks.model.fleet import Environment
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_aws.needs import AwsNeeds
-    from sightline_core.yaml_document import Path
-    from sightline_eks.model.fleet import Environment
     from sightline_eks.model.validation import Problem
 
 Claim = tuple[str, str]

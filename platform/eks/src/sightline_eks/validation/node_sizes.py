@@ -1,7 +1,5 @@
 """What a node can allocate to pods. The estimates are generous, so that nodes that suffice are never refused."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,12 +1,12 @@
 """Finds mistakes in a team's own add-ons, and in the further kinds of its applications."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import rule
 from sightline_core.suggestions import suggestion
+from sightline_core.yaml_document import Path
 from sightline_eks.access import api_resources
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.component_registry import components_of
@@ -15,17 +15,13 @@ from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS
 from sightline_eks.gitops.sources import PLATFORM
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, name_resource
 from sightline_eks.infrastructure.needs import list_needs, list_pod_roles, name_account
-from sightline_eks.model.addon_spec import OUR_EKS_ADDONS
+from sightline_eks.model.addon_spec import OUR_EKS_ADDONS, OwnAddon
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_kube.manifests import CLUSTER_SCOPED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.yaml_document import Path
-    from sightline_eks.model.addon_spec import OwnAddon
-    from sightline_eks.model.fleet import Environment
     from sightline_eks.model.validation import Problem
 
 CLUSTER_PREFIX = re.compile("/Cluster[A-Z]")

@@ -1,21 +1,17 @@
 """Finds revisions that should be pinned, but can move."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.errors import SightlineError
 from sightline_core.programs import check_output
 from sightline_eks.model.revisions import MOVING, is_range
 from sightline_eks.model.spec import PINNED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
     from sightline_eks.model.fleet import Environment
 
 _CERTAIN = re.compile(r"[0-9a-f]{40}|refs/tags/.+")

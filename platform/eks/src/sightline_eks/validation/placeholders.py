@@ -3,20 +3,16 @@
 Only values that cannot be real count, so the tag `1.0.0` and the role `deploy` do not.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.typed_values import dig, items
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, Path, load_all
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.yaml_document import Located, Path
     from sightline_eks.model.fleet import Fleet
 
 PLACEHOLDER = Code(

@@ -1,18 +1,15 @@
 """Checks the roles that AWS itself creates: those of IAM Identity Center, and service-linked ones."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
+from sightline_core.yaml_document import Path
 from sightline_eks.infrastructure.names import format_arn
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.yaml_document import Path
     from sightline_eks.model.fleet import Environment
 
 INCOMPLETE_ROLE = Code(

@@ -1,26 +1,23 @@
 """Finds what the section `signing` cannot check, and what its policy would refuse of the platform's own pods."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.suggestions import suggestion
 from sightline_eks.components.kyverno.values import NAME
+from sightline_eks.model.component import Component
 from sightline_eks.model.secret_injection import VAULT
 from sightline_eks.model.validation import CONFLICT
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_signing.admission.policies import is_known, render_policies
+from sightline_signing.policy.model import Policy
 from sightline_signing.registry.references import parse_image
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_signing.policy.model import Policy
 
 UNCHECKABLE = Code(
     "EKS070",

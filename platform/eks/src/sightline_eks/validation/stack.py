@@ -1,32 +1,26 @@
 """Finds what AWS would refuse in the stack of a spec, without starting the CDK."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import rule
 from sightline_core.suggestions import suggestion
+from sightline_core.yaml_document import Path
 from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.names import format_arn, name_resource
 from sightline_eks.infrastructure.needs import list_endpoints
 from sightline_eks.infrastructure.ports import list_rules
 from sightline_eks.infrastructure.regions import ODD_ZONES, WITHOUT_BUDGETS, read_instance_offerings
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.remote_hosts import find_host, is_in_zone
+from sightline_eks.model.spec import NodeGroup
 from sightline_eks.model.subnets import RESERVED_ADDRESSES
 from sightline_eks.model.validation import Problem, apply_rules
 from sightline_eks.model.versions import MAX_SKEW
 from sightline_eks.validation import name_collisions
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.yaml_document import Path
-    from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_eks.model.spec import NodeGroup
 
 # Limits of AWS
 _MAX_TYPES = 20  # instance types of a node group

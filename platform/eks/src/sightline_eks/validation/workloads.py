@@ -1,23 +1,18 @@
 """What the platform's pods request, by their manifests and Helm values, including those of `addons.values`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_core.typed_values import items, mapping, pick
 from sightline_eks.component_registry import components_of
 from sightline_eks.components.shop import services, stores
 from sightline_eks.components.shop.topology import SERVICES
 from sightline_eks.model.component import SYSTEM_NODES, Json
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.secret_injection import ANNOTATION_PREFIX, VAULT
 from sightline_eks.validation.node_sizes import Resources
 from sightline_kube.quantities import parse_quantity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_eks.model.fleet import Environment
 
 Place = Literal["every node", "system nodes", "other nodes", "own nodes"]
 """With `own nodes`, no two replicas share a node, and none runs on a system node."""

@@ -5,13 +5,12 @@ With a Vault elsewhere, nothing runs in the clusters, and each environment gets 
 Each also gets `secrets.md`: the secrets that an administrator must put into Vault for it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_core.json_output import dumps
 from sightline_eks.model.component import Addresses, Component, Flow, Json, Namespace, Pods, Release
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.secret_injection import VAULT
 from sightline_eks.model.subnets import HUB_PORTS
@@ -21,17 +20,12 @@ from sightline_eks.vault.pending_spec import drop_undeployed, format_spec
 from sightline_eks.vault.secrets_page import format_secrets
 from sightline_eks.vault.setup_script import format_script, script_path
 from sightline_vault.aws import needs
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import CLUSTER_PORT, STATSD_PORT, Naming
 from sightline_vault.network import declaration
 from sightline_vault.render.output_files import build_reviewer, read_chart, render_observability
 from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import plain, spec_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _DOCUMENTS = "observability/datadog/"
 

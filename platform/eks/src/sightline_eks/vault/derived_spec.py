@@ -1,8 +1,7 @@
 """The part of Vault's spec that follows from the fleet."""
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import CA_ISSUER, STORAGE_CLASS, Component, Json, VaultRole
@@ -11,8 +10,6 @@ from sightline_eks.model.secret_injection import KV_MOUNT, VAULT, secret_path
 from sightline_vault.model.cluster import Network
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
     from sightline_eks.model.fleet import Environment, Fleet, ImageRef
 
 ADMINISTRATORS = "sightline:break-glass"

@@ -1,18 +1,15 @@
 """The roles of an environment in a Vault elsewhere: those of the components, and those of the user's applications."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_eks.model.component import Component
 from sightline_eks.model.external_hub import ApplicationRole
 from sightline_eks.model.secret_injection import secret_path, vault_layout
 from sightline_eks.vault.derived_spec import list_roles
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment
 
 

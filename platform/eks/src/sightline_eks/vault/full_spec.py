@@ -3,11 +3,10 @@
 Whether the operators' public keys can encrypt is checked by `sightline vault init`.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.errors import SightlineError
@@ -16,23 +15,17 @@ from sightline_core.outputs import shell
 from sightline_core.spec import read_spec
 from sightline_core.yaml_document import Located
 from sightline_eks.components import declared_parts
-from sightline_eks.model.component import Json
+from sightline_eks.model.component import Component, Json
+from sightline_eks.model.fleet import Fleet
 from sightline_eks.vault.codes import OPERATOR_KEY, UNSUPPORTED
 from sightline_eks.vault.derived_spec import PENDING, SHARED, derive_fields
 from sightline_eks.vault.role_checks import find_crossings, find_ineffective
 from sightline_eks.vault.spec_merge import merge, name_origin
 from sightline_eks.vault.support import check_support
 from sightline_vault.model.cluster import VERSION, VaultClusterSpec
+from sightline_vault.model.name_checks import Problem
 from sightline_vault.model.reader import CODES, complete_spec
 from sightline_vault.model.validation import BAD_SPEC
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_eks.model.component import Component
-    from sightline_eks.model.fleet import Fleet
-    from sightline_vault.model.name_checks import Problem
-
 
 _KEY, _FILE = "pgp_key", "pgp_key_file"
 _PUBLIC = re.compile(r"-----BEGIN PGP PUBLIC KEY BLOCK-----\n((?!-----).*\n)+-----END PGP PUBLIC KEY BLOCK-----")

@@ -4,8 +4,7 @@ An environment that is not deployed is left out. Every other unknown value is a 
 `sightline vault` commands refuse: `init` revokes the root token, and with a wrong issuer nobody could log in after it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_vault.model.cluster import VERSION, VaultClusterSpec
 from sightline_vault.render.yaml_format import plain, yaml_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment, Fleet
 
 _HEADER = (

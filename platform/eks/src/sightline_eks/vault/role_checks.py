@@ -1,23 +1,20 @@
 """Finds roles that reach the secrets of another environment, and valid settings that give no pod a secret."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.suggestions import suggestion
+from sightline_eks.model.component import Component
 from sightline_eks.model.secret_injection import KV_MOUNT
 from sightline_eks.vault.codes import CROSSING
 from sightline_eks.vault.pending_spec import is_deployed
+from sightline_vault.model.cluster import Policy, VaultClusterSpec
 from sightline_vault.model.policy_paths import matches
 from sightline_vault.model.validation import BAD_SPEC
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Fleet
-    from sightline_vault.model.cluster import Policy, VaultClusterSpec
 
 _ENDPOINTS = ("data", "metadata", "subkeys", "delete", "undelete", "destroy")
 """Those of a KV version 2 mount that the path of a secret follows."""

@@ -1,7 +1,6 @@
 """The page `secrets.md`: the secrets that an administrator must put into Vault for an environment."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -26,8 +25,6 @@ from sightline_eks.vault.pending_spec import is_deployed
 from sightline_eks.vault.setup_script import script_path
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_eks.model.fleet import Environment
 
 _INTRODUCTION = """\

@@ -1,22 +1,17 @@
 """The script with which the owner of a Vault elsewhere admits a cluster: its declarations, then `vault-setup.sh`."""
 
-from __future__ import annotations
-
 import json
 import shlex
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import HEADER
-from sightline_eks.model.external_hub import OWNERS_FOLDER
+from sightline_eks.model.component import HEADER, Component
+from sightline_eks.model.external_hub import OWNERS_FOLDER, ExternalHub
 from sightline_eks.model.secret_injection import VAULT, vault_address, vault_layout
 from sightline_eks.model.versions import DATA
 from sightline_eks.vault.external_roles import JwtRole, list_jwt_roles
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_eks.model.component import Component
-    from sightline_eks.model.external_hub import ExternalHub
     from sightline_eks.model.fleet import Environment
 
 

@@ -1,19 +1,16 @@
 """Merges the user's part of Vault's spec with the fleet's. The user's values keep their paths, and so their places."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic
+from sightline_core.yaml_document import Located, Path
+from sightline_eks.model.component import Component, Json
 from sightline_eks.vault.codes import DETERMINED
 from sightline_eks.vault.derived_spec import SHARED, derive_defaults, derive_entries, derive_fields
 from sightline_vault.model.derived_names import AGENT_ROLE
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.yaml_document import Located, Path
-    from sightline_eks.model.component import Component, Json
     from sightline_eks.model.fleet import Fleet
 
 _IDENTITIES = {"mounts": ("path",), "policies": ("name",), "roles": ("name", "cluster"), "clients": ("name",)}

@@ -1,7 +1,5 @@
 """Reports a version of Vault whose support has ended."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.diagnostics import Diagnostic, Severity, page

@@ -1,7 +1,5 @@
 """Decides which runs a question is about, and what a failed one changes in the answer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace

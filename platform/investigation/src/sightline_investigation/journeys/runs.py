@@ -1,7 +1,5 @@
 """Follows the failed step of a run to the span in which it failed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple

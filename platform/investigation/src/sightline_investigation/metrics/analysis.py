@@ -1,7 +1,5 @@
 """Answers a question from trace metrics: chooses the window, divides the symptom and ranks the causes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,18 +1,13 @@
 """Says whom a service calls, by the peer tags of its calls and by the map of services."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_investigation.metrics.series import ENTRIES, INNER, STATUS, Metrics, Peer, Series, add_series
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 @dataclass(frozen=True, slots=True)

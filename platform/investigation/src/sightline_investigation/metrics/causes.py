@@ -1,7 +1,5 @@
 """Gives a part its trigger, and a ranked cause its kind, statement, client, tags, chart and action."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Lists all that changed, by strength. This names the affected services, and the cause if no symptom rose."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ Totals add up along calls, however often a service is called. So each call takes
 passes it on, and the rest stays with the caller, unless the caller evidently waits for a call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache

@@ -1,7 +1,5 @@
 """Finds the changes that trace metrics show, and when a series began to rise, more exactly than to an interval."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The input of the analysis: series of requests on one grid of times."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Describes a service: its requests, charts, and the tag values of its bad requests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,8 +1,7 @@
 """Measures how far a series has left its baseline, given how much it varied there."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass
 from statistics import NormalDist
 from typing import TYPE_CHECKING
@@ -10,8 +9,6 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_investigation.metrics.series import Series, Split, Values
     from sightline_investigation.model import Measure
 

@@ -1,7 +1,5 @@
 """Finds the callees that may be dead: calls that do not say where they go fail, and these get fewer requests."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Measures what the question is about, finds when it rose, and divides it."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

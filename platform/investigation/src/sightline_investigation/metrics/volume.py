@@ -1,7 +1,5 @@
 """Finds requests that stopped or multiplied, and decides whether the caller or the callee changed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Words what was done to the system. The texts have names from telemetry and reports, so outputs must escape them."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import flat

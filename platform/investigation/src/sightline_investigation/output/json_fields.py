@@ -1,15 +1,11 @@
 """A report as the JSON of the command and of the console."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_investigation.model import Report
 from sightline_investigation.output.changes import describe_change_event
 from sightline_investigation.output.summary import summarize
-
-if TYPE_CHECKING:
-    from sightline_investigation.model import Report
 
 
 def to_fields(report: Report) -> dict[str, Any]:

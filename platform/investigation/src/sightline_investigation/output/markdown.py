@@ -1,21 +1,15 @@
 """A report with its timeline, for an incident's channel or review. Lists only, since chats show no tables."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 from urllib.parse import quote
 
 from sightline_core.http_client import is_http_url
 from sightline_core.outputs.markdown import code
 from sightline_investigation.losses import describe_loss
+from sightline_investigation.model import Cause, Change, ChangeEvent, Event, Report
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_link
 from sightline_investigation.output.summary import summarize
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_investigation.model import Cause, Change, ChangeEvent, Event, Report
 
 _MAX_LENGTH = 500
 

@@ -1,7 +1,5 @@
 """The figures and phrases that both outputs use. They have no text from telemetry."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Literal
 

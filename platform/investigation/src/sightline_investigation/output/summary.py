@@ -1,7 +1,5 @@
 """Words the three parts with which every output begins. They have text from telemetry, so outputs must escape them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from sightline_core.outputs.markdown import flat

@@ -1,22 +1,19 @@
 """A report on one screen. Long texts are cut; figures, tags, actions, links and what was missing never are."""
 
-from __future__ import annotations
-
 import textwrap
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.markdown import flat
 from sightline_investigation.losses import describe_loss
+from sightline_investigation.model import Cause, Change, Report
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_link
 from sightline_investigation.output.summary import split_losses, summarize, write_headline
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_core.console import Console
-    from sightline_investigation.model import Cause, Change, Report
 
 _LABEL_WIDTH = 10
 _MAX_ROWS = 3

@@ -1,7 +1,5 @@
 """Chooses between Datadog and the local backend."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from sightline_core.loopback import is_loopback

@@ -1,7 +1,5 @@
 """Asks the local backend, which runs the analysis on its own database."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 from dataclasses import replace

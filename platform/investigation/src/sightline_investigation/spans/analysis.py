@@ -1,7 +1,5 @@
 """Answers a question from `duckdb_tables.TABLES`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace

@@ -12,26 +12,20 @@ A part stays with its owner, unless one of these explains it better:
 - a service on its path that was changed just when it began to grow.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from sightline_investigation.model import Change, Kind
 from sightline_investigation.ranking import MIN_SCORE, find_paths, name_effect
 from sightline_investigation.spans.callers import blame_caller, is_in_some_instances
+from sightline_investigation.spans.duckdb_tables import Database
 from sightline_investigation.spans.facts import Facts, Origin
 from sightline_investigation.spans.failures import mentions_address
 from sightline_investigation.spans.findings import Finding, Part
 from sightline_investigation.spans.places import find_shared_place, find_unreached_place
 from sightline_investigation.triggers import choose_surge
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from sightline_investigation.spans.duckdb_tables import Database
 
 _MIN_HELD = 0.5
 """The workers or connections that a part must hold on top, on average, to make others wait. A pool has at least one."""

@@ -1,7 +1,5 @@
 """Compares what the requests of an operation do: calls, log lines and answers that vanish, appear or multiply."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterator

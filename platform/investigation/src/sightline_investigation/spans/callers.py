@@ -4,8 +4,6 @@ They are the caller's if only one of its versions or pods has them, it gives up 
 vain, most of its connections are bad, it lacks CPU, or the callee serves its other clients as before.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

@@ -1,7 +1,5 @@
 """What a call is: the SQL that the analysis, the service map and the page of a service share."""
 
-from __future__ import annotations
-
 _DEFAULT_PORTS = {
     "postgresql": 5432,
     "mysql": 3306,

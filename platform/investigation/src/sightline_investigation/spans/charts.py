@@ -1,8 +1,7 @@
 """Charts of the time before and in the window."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Chart, Unit
@@ -12,8 +11,6 @@ from sightline_investigation.spans.periods import MINUTE
 from sightline_investigation.spans.sample import select_period
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_investigation.spans.comparison import Comparison
     from sightline_investigation.spans.findings import Finding
 

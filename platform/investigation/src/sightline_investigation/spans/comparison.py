@@ -1,7 +1,5 @@
 """Runs all comparisons of a window with its baseline, and says which could not be made."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -9,15 +9,8 @@
 Missing addresses are completed earlier, in `calls.name_callees`, because the service map needs them too.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from sightline_investigation.error_texts import ABORTED, CANCELLED, REJECTED, TIMED_OUT, UNREACHABLE
-from sightline_investigation.spans.duckdb_tables import MS
-
-if TYPE_CHECKING:
-    from sightline_investigation.spans.duckdb_tables import Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 
 MIN_WAIT_MS = 100
 """Hardly any time-out is shorter, so a failure that took less additional time did not wait for one."""

@@ -5,8 +5,6 @@ root, `kind` is OpenTelemetry's in lower case (`internal` if unknown), and `entr
 first of its service. `tags` and `attributes` are flat JSON objects that include those of the resource.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import tempfile

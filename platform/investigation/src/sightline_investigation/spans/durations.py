@@ -1,7 +1,5 @@
 """Finds rises of time that are large by themselves: in a service, a dependency, a queue, or on the way to a callee."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,6 @@
 """Follows failed requests down to the span in which they began to fail."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_investigation.model import Change
@@ -9,8 +8,6 @@ from sightline_investigation.ranking import MAX_SCORE
 from sightline_investigation.spans.findings import Finding, Part, score_shares
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_investigation.spans.duckdb_tables import Database
 
 MIN_FAILURES = 3

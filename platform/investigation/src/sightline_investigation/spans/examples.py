@@ -1,10 +1,9 @@
 """Chooses the span, the log line and the tag values that show a cause."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -17,11 +16,9 @@ from sightline_investigation.spans.instances import leaves_healthy_instance
 from sightline_investigation.spans.sample import select_period
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
     from sightline_investigation.spans.precedence import Evidence
 
-    Tags = dict[str, str]
+type Tags = dict[str, str]
 
 MAX_TAGS = 3  # further ones mostly repeat the first, as a pod repeats its node
 _MAX_REQUESTS = 200  # per group: tags are slow to read, and this many show `_MIN_DIFFERENCE` clearly

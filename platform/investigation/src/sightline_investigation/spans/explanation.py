@@ -1,21 +1,15 @@
 """Answers one question from a comparison: which changes concern its requests, and what share each explains."""
 
-from __future__ import annotations
-
+from collections.abc import Collection
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
+from sightline_investigation.model import Change, Question
 from sightline_investigation.ranking import MIN_SCORE, Division, Share, find_paths, rank
 from sightline_investigation.spans.comparison import Comparison, Explanation
 from sightline_investigation.spans.facts import Origin
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, score_rates
 from sightline_investigation.spans.precedence import normalize_route
 from sightline_investigation.spans.symptoms import find_rises
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from sightline_investigation.model import Change, Question
 
 _USUAL_TRAFFIC = (0.6, 2)
 """Outside of these multiples of its usual requests, a service's callers may be the cause."""

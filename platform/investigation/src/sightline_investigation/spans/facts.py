@@ -1,24 +1,18 @@
 """Reads what is needed to tell where the growth of a part arises."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 
-from sightline_investigation.model import Window
+from sightline_investigation.model import ChangeEvent, Kind, Window
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.failures import Failures, describe_failures
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part
 from sightline_investigation.spans.load import Load, find_loads
 from sightline_investigation.spans.places import Confinement, Place, confine
 from sightline_investigation.triggers import Samples, choose_trigger, is_convincing, locate_onset
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from sightline_investigation.model import ChangeEvent, Kind
 
 _MAX_PARTS = 30
 """Each takes a few queries, and the clearest ones have the symptom."""

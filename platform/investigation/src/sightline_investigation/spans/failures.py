@@ -1,7 +1,5 @@
 """Tells how the failures of a part came about: by waiting too long, by giving up early, or by a new kind of call."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_investigation.error_texts import TIMED_OUT

@@ -1,17 +1,12 @@
 """A change with the spans that show it, and the weight of evidence."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from sightline_investigation.model import Change
 from sightline_investigation.ranking import MAX_SCORE, MIN_SCORE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_investigation.model import Change
 
 MIN_EVIDENCE = 8.0
 """The log-likelihood ratio that scores 1. Chance reaches it once in about 16,000 comparisons."""

@@ -1,18 +1,14 @@
 """Follows the instances of services: when all were replaced, and whether healthy ones remain beside a bad one."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from sightline_investigation.actions import has_healthy_instance
 from sightline_investigation.change_events import LOOK_BACK_MS
 from sightline_investigation.model import ChangeEvent, Window
 from sightline_investigation.spans.duckdb_tables import MS, Database
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
 
 _MIN_LIFE_MS = 60_000
 """Instances that end sooner are jobs or functions, or crash in a loop. They are replaced all the time."""

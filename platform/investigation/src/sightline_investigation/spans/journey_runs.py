@@ -1,15 +1,9 @@
 """Finds a failed run in the spans of the runner. Its records go to Datadog's intake, so files do not have them."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from sightline_investigation.journeys.runs import SERVICE, Run, Step, follow_run
+from sightline_investigation.model import FailedRun, Window
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 from sightline_investigation.spans.whole_traces import read_children
-
-if TYPE_CHECKING:
-    from sightline_investigation.model import FailedRun, Window
 
 _ERROR = "tags ->> '/error.message'"
 _RUN = f"""

@@ -1,16 +1,11 @@
 """Finds who puts a new load on a service or dependency."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from statistics import median
-from typing import TYPE_CHECKING
 
 from sightline_investigation.spans.duckdb_tables import MS, Database
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _MIN_MULTIPLE = 2
 """A client's calls must grow this many times as much as the traffic, which varies by less between routes."""

@@ -1,7 +1,5 @@
 """Reduces log lines to patterns, and compares the rates of those that belong to no trace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.log_status import ERROR_STATUSES

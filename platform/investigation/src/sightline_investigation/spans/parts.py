@@ -9,21 +9,16 @@ The table `work` has a row for each span of window and baseline. Besides columns
 - `critical`: the fraction of its duration for which its parent waited for it, and for no span that ended later.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from sightline_investigation.model import Change
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.durations import MIN_SLOW, NOISE_MS, describe_part
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part, score_rates, score_shares
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from numpy.typing import ArrayLike
 
 _MIN_MULTIPLE = 1.5
 """The calls of a request vary with its input, so a smaller rise is no change of behaviour."""

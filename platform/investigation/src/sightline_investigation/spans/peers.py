@@ -1,7 +1,5 @@
 """SQL that reads from a span's `tags` whom it calls and where it runs, by the names of OpenTelemetry and ddtrace."""
 
-from __future__ import annotations
-
 import json
 
 _PEER_TAGS = {

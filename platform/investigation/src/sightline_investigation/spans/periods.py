@@ -1,14 +1,13 @@
 """Chooses the environment, the window and its baseline."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
-from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.errors import SightlineError
 from sightline_core.log_status import ERROR_STATUSES
@@ -16,12 +15,6 @@ from sightline_core.suggestions import did_you_mean
 from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from numpy.typing import NDArray
-
 
 MINUTE = 60_000
 BASELINE = 60 * MINUTE  # enough requests to compare with, at much the same time of day

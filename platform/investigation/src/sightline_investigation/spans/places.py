@@ -1,18 +1,21 @@
 """Finds the version, pod, node, zone or tenant to which the bad spans of parts are confined."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from sightline_investigation.spans.findings import MIN_EVIDENCE, SUPPORTING_SCORE, score_shares, weigh_shares
+from sightline_investigation.spans.findings import (
+    MIN_EVIDENCE,
+    SUPPORTING_SCORE,
+    Finding,
+    Part,
+    score_shares,
+    weigh_shares,
+)
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
     from sightline_investigation.spans.duckdb_tables import Database
-    from sightline_investigation.spans.findings import Finding, Part
 
 _MIN_INSIDE = 0.8
 """The share of the bad spans that a place must have. The rest are the outliers that every system has."""

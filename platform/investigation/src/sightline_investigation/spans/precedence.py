@@ -1,20 +1,17 @@
 """Decides which changes follow from others: within a trace, what went wrong first explains the rest."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from sightline_investigation.model import Change
 from sightline_investigation.ranking import MIN_SCORE, find_paths
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from sightline_investigation.model import Change
     from sightline_investigation.spans.duckdb_tables import Database
 
 _MIN_OVERLAP = 0.6

@@ -17,8 +17,6 @@ The table `spans` has, besides the columns of the input:
 `completion` then corrects `error` and `status_code`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from sightline_investigation.spans import calls, peers

@@ -1,7 +1,5 @@
 """Finds the changes that spans show: new versions, new variants of feature flags, and a rise of traffic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from sightline_investigation.change_events import LOOK_BACK_MS

@@ -1,7 +1,5 @@
 """Compares whole services: traffic from outside, and the usage of CPU and memory."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -1,11 +1,11 @@
 """Measures the failures and latency of the requests in question, and divides their rise among the parts."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.quantities import join_names
 from sightline_investigation.model import Measure, Question, Symptom
@@ -16,11 +16,6 @@ from sightline_investigation.spans.findings import Part, score_shares
 from sightline_investigation.spans.parts import IS_UNNAMED, measure_rise
 from sightline_investigation.spans.precedence import normalize_route
 from sightline_investigation.spans.sample import MAX_DEPTH
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from numpy.typing import NDArray
 
 _MIN_RISE = 0.5
 """Without an alert, failures or a route's mean latency must rise by this share. Load and neighbours cause less."""

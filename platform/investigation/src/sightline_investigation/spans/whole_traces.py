@@ -1,7 +1,5 @@
 """Reads the spans of single traces, for `failure_origins`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Lays a message out as Slack's blocks or as a card for Teams, in elements that neither chat reads as markup."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Sequence

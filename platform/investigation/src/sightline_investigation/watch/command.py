@@ -1,7 +1,5 @@
 """The loop of `sightline investigate --watch`, and its health checks."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

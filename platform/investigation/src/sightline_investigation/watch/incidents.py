@@ -1,7 +1,5 @@
 """Decides which alerts are one incident, and when it gets a message. All I/O is in the source."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence

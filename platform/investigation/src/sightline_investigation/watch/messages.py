@@ -1,7 +1,5 @@
 """Words the messages about an incident."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The watcher's messages, and the state that it keeps across restarts. Times are Unix milliseconds."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Literal
 

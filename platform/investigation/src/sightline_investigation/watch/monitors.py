@@ -1,7 +1,5 @@
 """Reads the states of the monitors that are watched."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Sends the messages of the outbox to every receiver, in their order, until each has arrived."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Sends the message of `sightline investigate --test-message`."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 

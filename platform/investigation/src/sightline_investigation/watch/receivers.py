@@ -3,8 +3,6 @@
 A receiver's URL is a secret, so neither errors nor the state have it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import logging

@@ -1,7 +1,5 @@
 """Keeps the watcher within its share of span searches, and away from endpoints that have answered 429."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Finds the alerts that began since the last poll, although the watcher's clock may differ from the server's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from sightline_datadog.monitor_groups import GroupState

@@ -1,7 +1,5 @@
 """Where the watcher gets causes: from Datadog's trace metrics, or from the spans of the local backend."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace

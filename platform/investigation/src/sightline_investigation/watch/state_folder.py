@@ -1,18 +1,14 @@
 """Keeps the watcher's state and its span searches in two files, each of which is replaced atomically."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TypeVar
 
 import msgspec
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
 
-T = TypeVar("T")
 STATE = "incidents.json"
 SEARCHES = "span-searches.json"
 """Apart from the state, because it is written in the middle of a poll."""
@@ -26,7 +22,7 @@ class StateFolder:
     warn: Callable[[str], None]
     unsaved: set[str] = field(default_factory=set)
 
-    def load(self, name: str, shape: type[T]) -> T:
+    def load[T](self, name: str, shape: type[T]) -> T:
         """Return the content of a file; an empty value if there is none.
 
         Raises:

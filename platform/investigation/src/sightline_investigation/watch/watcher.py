@@ -1,7 +1,5 @@
 """Polls the monitors, and turns their alerts into messages."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

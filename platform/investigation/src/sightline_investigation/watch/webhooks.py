@@ -1,7 +1,5 @@
 """Posts JSON to a webhook, and says what its answer means without showing its URL."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -3,8 +3,6 @@
 Exit code 1 if there are errors.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import click

@@ -3,8 +3,6 @@
 Exit code 1 if there are errors.
 """
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.console import Console

@@ -1,7 +1,5 @@
 """Checks the network policies of manifests against declared flows."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

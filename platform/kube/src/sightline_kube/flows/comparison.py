@@ -4,22 +4,19 @@ Egress and ingress are also compared separately: a rule that allows too much has
 side blocks it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from itertools import product
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
 from sightline_core.lookup_indexes import TermIndex, group_by
+from sightline_kube.flows.endpoints import Endpoint
 from sightline_kube.flows.ports import NONE, Ports
 from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Reach, Side
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_kube.flows.declarations import Declared, DeclaredFlow
-    from sightline_kube.flows.endpoints import Endpoint
 
 MISSING = Code(
     "FLOW001",

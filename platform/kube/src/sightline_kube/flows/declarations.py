@@ -13,15 +13,14 @@ flows:
   - {from: vault, to: kms, ports: [443]}
 """
 
-from __future__ import annotations
-
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import product
-from typing import TYPE_CHECKING, Annotated, TypeVar
+from typing import TYPE_CHECKING, Annotated
 
 from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.lookup_indexes import group_by
 from sightline_core.spec import Codes, Doc, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
@@ -32,12 +31,8 @@ from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Diagnostic, Span
     from sightline_kube.manifests import Bundle, Manifest
 
-T = TypeVar("T")
 BAD_DECLARATION = Code(
     "FLOW003",
     "invalid declaration of flows",
@@ -212,7 +207,7 @@ class _Reader:
         return there
 
 
-def _as_tuple(value: T | tuple[T, ...]) -> tuple[T, ...]:
+def _as_tuple[T](value: T | tuple[T, ...]) -> tuple[T, ...]:
     return value if isinstance(value, tuple) else (value,)
 
 

@@ -1,12 +1,12 @@
 """Collects the endpoints of flows: pods in the manifests, declared peers, unknown pods, and addresses."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.lookup_indexes import group_by
 from sightline_kube.flows.networks import Network, find_parents, size
 from sightline_kube.flows.policies import Policy, read_policy
@@ -14,9 +14,6 @@ from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_kube.flows.declarations import Declared, DeclaredPeer
     from sightline_kube.manifests import Bundle
 

@@ -1,7 +1,5 @@
 """Operations on CIDRs."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Collection
 from typing import Any

@@ -1,7 +1,6 @@
 """Parses NetworkPolicies, and reports values that the API server would reject."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -13,8 +12,6 @@ from sightline_kube.flows.ports import MAX_PORT, PROTOCOLS
 from sightline_kube.label_selectors import OPERATORS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.manifests import Manifest
 
 BAD_POLICY = Code(

@@ -1,7 +1,5 @@
 """Sets of ports, by protocol, as ranges."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable

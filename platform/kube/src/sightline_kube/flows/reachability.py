@@ -1,7 +1,5 @@
 """Computes the allowed flows, and the rules that allow them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

@@ -1,8 +1,7 @@
 """Finds unused parts of network policies: removing or widening them changes no finding of the comparison."""
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
 from typing import TYPE_CHECKING
@@ -15,8 +14,6 @@ from sightline_kube.flows.policies import Peer, Policy, PortEntry, Rule
 from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Link, Pair, Reach, Side, build_side, orient
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_kube.flows.declarations import Declared
 
 UNNOTICED = Code(

@@ -5,23 +5,18 @@ pods, user namespaces and overrides, follow the admission controller `k8s.io/pod
 passes here if and only if an API server would accept it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING
 
-from sightline_core.rules import rules_in
-from sightline_kube.pods import templates
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.rules import Finding, rules_in
+from sightline_kube.pods import PodTemplate, templates
 from sightline_kube.podsecurity.control_model import Control, Profile
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.rules import Finding
     from sightline_kube.manifests import Bundle, Manifest
-    from sightline_kube.pods import PodTemplate
 
 __all__ = ["Profile", "violations"]
 

@@ -1,7 +1,5 @@
 """The definition of a control, and access to security contexts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,6 @@
 """Rules for manifests, with a module for each topic."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
@@ -9,11 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import rules as core
 from sightline_core.codes import Code
+from sightline_core.diagnostics import Related, Span
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Related, Span
     from sightline_kube.manifests import Bundle, Manifest
 
 __all__ = ["Finding", "collected"]

@@ -1,7 +1,6 @@
 """Rules for roles, Secrets and network policies."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -12,8 +11,6 @@ from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.manifests import Bundle
 
 

@@ -1,20 +1,14 @@
 """Rules for disruption budgets and the spread of replicas."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
 from sightline_kube.label_selectors import PodIndex
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.pods import PodTemplate, templates
 from sightline_kube.replicas import count_replicas
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.manifests import Bundle, Manifest
 
 _REPLICATED = {"Deployment", "StatefulSet", "Rollout"}
 

@@ -1,7 +1,6 @@
 """Rules for containers: images, resources, probes, file system, tokens and mounts."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -13,8 +12,6 @@ from sightline_kube.pods import templates
 from sightline_kube.podsecurity.control_model import is_windows
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.manifests import Bundle, Manifest
 
 

@@ -1,8 +1,7 @@
 """The rule for names and labels that the API server refuses."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.kubernetes_labels import DNS_SUBDOMAIN, LABEL_VALUE, is_label_key
@@ -11,8 +10,6 @@ from sightline_core.typed_values import Path, items, mapping
 from sightline_kube.pods import CONTAINER_LISTS, templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.manifests import Bundle, Manifest
 
 # https://kubernetes.io/docs/concepts/overview/working-with-objects/names/

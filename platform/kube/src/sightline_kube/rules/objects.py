@@ -1,7 +1,6 @@
 """Rules for duplicate objects and fields of the wrong type."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Related
@@ -10,8 +9,6 @@ from sightline_core.typed_values import Path, items, mapping
 from sightline_kube.pods import CONTAINER_LISTS, PodTemplate, templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.manifests import Bundle, Manifest
 
 

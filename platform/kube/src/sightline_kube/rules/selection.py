@@ -1,7 +1,6 @@
 """Rules for selectors and ports without a match."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Related
@@ -13,8 +12,6 @@ from sightline_kube.label_selectors import PodIndex, equals, matches
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_kube.manifests import Bundle
 
 

@@ -1,7 +1,5 @@
 """Checks the commands, links and sections of runbooks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import PurePath
 

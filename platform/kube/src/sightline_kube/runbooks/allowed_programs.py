@@ -4,8 +4,6 @@
 (https://developer.hashicorp.com/vault/docs/commands), `helm` as of 4 (https://helm.sh/docs/helm/).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,6 @@
 """Checks the programs, sub-commands and options in the commands of a runbook."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -12,8 +11,6 @@ from sightline_kube.runbooks.shell import HIDDEN, Command, Unreadable, read_scri
 from sightline_kube.runbooks.sightline_commands import OWN, wrong_call
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_kube.runbooks.markdown import Block
 
 UNREADABLE = Code(

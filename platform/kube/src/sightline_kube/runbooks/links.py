@@ -1,7 +1,5 @@
 """Checks that links lead to existing files and headings."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Parses the headings, code blocks and links of Markdown pages."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,15 +1,12 @@
 """Splits shell scripts into commands. It supports just enough syntax to find all programs that are run."""
 
-from __future__ import annotations
-
 import re
 import shlex
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_core.diagnostics import Span
     from sightline_kube.runbooks.markdown import Block, Line
 

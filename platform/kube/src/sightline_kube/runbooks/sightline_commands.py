@@ -1,7 +1,5 @@
 """Checks `sightline` commands with the definitions of its own command line."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import click

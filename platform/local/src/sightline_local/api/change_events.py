@@ -1,7 +1,5 @@
 """`POST /api/v2/events`: changes of flags and configurations, validated as Datadog's `EventCreateRequestPayload`."""
 
-from __future__ import annotations
-
 import json
 import re
 import secrets
@@ -11,6 +9,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_core.typed_values import pick
@@ -23,9 +23,6 @@ from sightline_local.intake.events import MAX_AGE_S, build_event
 from sightline_local.intake.ids import MAX_TIME_NS
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 _MAX_PROPERTIES = 100

@@ -1,11 +1,11 @@
 """`/api/v1/slo/correction` and `/api/v1/slo/{id}/corrections`."""
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -15,10 +15,6 @@ from sightline_local.api.responses import ApiError, Handlers, read_int, read_jso
 from sightline_local.corrections import CORRECTIONS_BY_SLO, KIND
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 CATEGORIES = frozenset({"Scheduled Maintenance", "Outside Business Hours", "Deployment", "Other"})

@@ -1,12 +1,12 @@
 """`/api/v1/dashboard`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import secrets
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -18,10 +18,6 @@ from sightline_local.api.synthetics_body import short_id
 from sightline_local.api.users import HANDLE
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 KIND = "dashboard"

@@ -1,15 +1,15 @@
 """`/api/v2/dora`: deployments and failures, timed in nanoseconds. Each one also creates an event."""
 
-from __future__ import annotations
-
 import datetime as dt
 import secrets
 import uuid
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -21,10 +21,6 @@ from sightline_local.api.responses import Handlers, read_json, respond
 from sightline_local.config.group_states import Event
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 DEPLOYMENT, FAILURE = "dora_deployment", "dora_failure"
@@ -167,7 +163,7 @@ def _read_bound(given: Mapping[str, Any], key: str) -> int:
     try:
         moment = dt.datetime.fromisoformat(str(fields.text(given, key)))
         return int((moment if moment.tzinfo else moment.replace(tzinfo=dt.UTC)).timestamp()) * _NS
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise build_error(400, f'attribute "{key}" must be a date and time') from None
 
 

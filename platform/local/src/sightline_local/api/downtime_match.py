@@ -1,7 +1,6 @@
 """Finds the downtimes that mute a monitor."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.scopes import selects_monitor
@@ -9,8 +8,6 @@ from sightline_local.api.downtime_schedules import Period, find_active_period, f
 from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_local.config.objects import Objects
 
 KIND = "downtime"

@@ -1,7 +1,5 @@
 """Computes the periods of one-time and recurring downtimes."""
 
-from __future__ import annotations
-
 import datetime as dt
 import functools
 import zoneinfo

@@ -1,11 +1,11 @@
 """`/api/v1/downtime`. Downtimes of both API versions are stored in this format."""
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -16,10 +16,6 @@ from sightline_local.api.responses import ApiError, Handlers, invalid_parameter,
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 FIRST_ID = 2_000_001

@@ -1,13 +1,13 @@
 """`/api/v2/downtime` and `/api/v2/monitor/{id}/downtime_matches`, on the same stored downtimes as v1."""
 
-from __future__ import annotations
-
 import datetime as dt
 import uuid
 import zoneinfo
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -24,10 +24,6 @@ from sightline_local.api.responses import ApiError, Handlers, invalid_parameter,
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 _FIELDS = (

@@ -1,11 +1,12 @@
 """`GET /api/v1/events`: events from the API, DogStatsD, the evaluator and DORA."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 import orjson
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.names import normalize_tag
@@ -13,11 +14,6 @@ from sightline_local.api.fields import MAX_EPOCH
 from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 PAGE_SIZE = 1000

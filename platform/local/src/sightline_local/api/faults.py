@@ -32,22 +32,18 @@ The medians are of the `duration` of the recordings in DataDog/terraform-provide
 assumed to take as long as reading one such object.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import random
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import fields
 from sightline_local.api.responses import ApiError, invalid_parameter, read_json, respond
-
-if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
 
 KINDS = ("429", "429-epoch", "502-before", "502-after", "512", "slow", "cut", "cut-after")
 CONTROL = "/api/local/v1/faults"

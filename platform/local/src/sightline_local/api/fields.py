@@ -1,7 +1,5 @@
 """Validates request bodies and their fields, with Datadog's error messages."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any

@@ -1,12 +1,12 @@
 """`/api/v2/deployment_gates` and their rules."""
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Mapping
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -16,10 +16,6 @@ from sightline_local.api.responses import Handlers, read_int, read_json, respond
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 KIND = "deployment_gate"

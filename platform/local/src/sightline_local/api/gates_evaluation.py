@@ -5,12 +5,13 @@ seconds. Faulty deployment detection is not supported, so such a rule fails with
 A rule or gate with `dry_run` never fails the evaluation.
 """
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.states import State
@@ -20,11 +21,6 @@ from sightline_local.api.monitor_search import match_monitors, split_query
 from sightline_local.api.responses import Handlers, read_json, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 KIND = "gate_evaluation"

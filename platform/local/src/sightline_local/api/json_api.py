@@ -1,18 +1,14 @@
 """JSON:API, the format of Datadog's v2 routes: attributes, pagination and errors."""
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Mapping
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import unquote
 
+from starlette.requests import Request
+
 from sightline_local.api.responses import ApiError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
 
 
 def attributes(body: Mapping[str, Any]) -> dict[str, Any]:

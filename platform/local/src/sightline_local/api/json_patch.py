@@ -1,7 +1,5 @@
 """JSON Patch (RFC 6902), which Datadog accepts for synthetic tests."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

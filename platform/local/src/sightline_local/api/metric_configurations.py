@@ -1,11 +1,11 @@
 """`/api/v2/metrics/{name}/tags`: metric configurations."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -14,10 +14,6 @@ from sightline_local.api.json_api import iso
 from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_json, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 KIND = "metric"

@@ -1,10 +1,10 @@
 """`/api/v1/metrics`: the list of active metrics, and the metadata and tags of each."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.query import parse_metric_query, tree
@@ -14,9 +14,6 @@ from sightline_local.api.responses import ApiError, Handlers, invalid_parameter,
 from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 _TAG_WINDOW_S = 4 * 3600

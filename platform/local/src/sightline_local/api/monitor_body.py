@@ -1,7 +1,5 @@
 """Validates a monitor's body, and applies Datadog's defaults and rewrites."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

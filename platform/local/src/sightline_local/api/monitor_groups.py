@@ -1,7 +1,5 @@
 """A monitor's groups as Datadog's API shows them: `state.groups` of a monitor."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

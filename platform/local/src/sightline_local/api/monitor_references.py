@@ -4,8 +4,6 @@ Messages: composites as in a recording of DataDog/datadog-api-client-go (TestMon
 DataDog/terraform-provider-datadog#439.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 

@@ -1,29 +1,25 @@
 """The searches for monitors and their groups, with their counts."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 
+from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.states import GroupState
 from sightline_local.api import users
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState
     from sightline_local.backend import Backend
     from sightline_local.config.objects import Body
 
-    Results = tuple[Sequence[Body], dict[str, Any]]
+type Results = tuple[Sequence[Body], dict[str, Any]]
 
 _STATUSES = frozenset({"alert", "warn", "ok", "no data", "ignored", "skipped", "unknown"})
 _WORD = re.compile(r"(NOT\s+)?(\S+)")

@@ -1,13 +1,17 @@
 """`/api/v1/monitor`."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
+from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.states import GroupState
 from sightline_local.api import downtime_match, fields, monitor_search, users
 from sightline_local.api.json_api import iso
 from sightline_local.api.monitor_body import is_grouped, validate_monitor
@@ -25,14 +29,6 @@ from sightline_local.api.responses import (
 from sightline_local.config.objects import Body, Index
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from collections.abc import Set as AbstractSet
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState
     from sightline_local.backend import Backend
 
 KIND = "monitor"

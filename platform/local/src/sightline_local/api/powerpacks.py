@@ -1,12 +1,12 @@
 """`/api/v2/powerpacks`."""
 
-from __future__ import annotations
-
 import secrets
 import uuid
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
@@ -17,10 +17,6 @@ from sightline_local.api.json_api import attributes, offset_page
 from sightline_local.api.responses import ApiError, Handlers, read_int, read_json, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 KIND = "powerpack"

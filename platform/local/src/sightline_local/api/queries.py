@@ -1,13 +1,16 @@
 """`/api/v1/query`, `/api/v2/query/timeseries` and `/api/v2/query/scalar`."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.series_arithmetic import Lines
 from sightline_datadog.query import canonical, tree
 from sightline_local.api import fields
 from sightline_local.api.query_series import (
@@ -25,13 +28,6 @@ from sightline_local.evaluation_sources import open_sources
 from sightline_local.metric_metadata import Metadata
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.series_arithmetic import Lines
     from sightline_local.backend import Backend
 
 RETENTION_S = 450 * 86_400

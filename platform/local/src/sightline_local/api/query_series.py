@@ -1,7 +1,5 @@
 """Computes queries of metrics, SLOs, logs and events, and formulas over them, by group."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace

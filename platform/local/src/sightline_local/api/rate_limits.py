@@ -1,19 +1,16 @@
 """ASGI middleware that adds Datadog's rate-limit headers, and injects faults."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections import Counter
+from collections.abc import Callable
 from typing import TYPE_CHECKING
+
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from sightline_local.api.responses import dumps, respond
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.types import ASGIApp, Message, Receive, Scope, Send
-
     from sightline_local.api.faults import Faults, Rule
 
 _LIMITED = re.compile(

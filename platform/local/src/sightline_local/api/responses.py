@@ -1,25 +1,20 @@
 """Reads requests and builds responses, with errors in Datadog's format."""
 
-from __future__ import annotations
-
 import json
 import math
-from typing import TYPE_CHECKING, Any, TypeVar
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
 from starlette.responses import Response
 
 from sightline_local.intake.bodies import IntakeError, read_body
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
-T = TypeVar("T")
 MAX_BODY_BYTES = 8 * 1024 * 1024
 MAX_DEPTH = 64
 
@@ -77,7 +72,7 @@ def _replace_non_finite(value: Any) -> Any:
     return value
 
 
-async def read_shape(request: Request, shape: type[T]) -> T:
+async def read_shape[T](request: Request, shape: type[T]) -> T:
     """Read a JSON object into a dataclass.
 
     Raises:

@@ -1,10 +1,8 @@
 """The bodies of Datadog's searches and aggregations. A field or value that is not declared here is refused."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 import msgspec
 
@@ -12,7 +10,6 @@ from sightline_core.durations import Form, parse_seconds
 from sightline_local.api.responses import ApiError
 from sightline_local.intake.ids import MAX_TIME_NS
 
-Body = TypeVar("Body")
 Key = Annotated[str, msgspec.Meta(min_length=1, max_length=200)]
 Function = Literal["count", "cardinality", "pc75", "pc90", "pc95", "pc98", "pc99", "sum", "min", "max", "avg", "median"]
 DURATION = Form(("s", "m", "h", "d", "w"), "[0-9]{1,9}")
@@ -100,7 +97,7 @@ class Aggregation(_Strict, frozen=True):
     group_by: Annotated[tuple[GroupBy, ...], msgspec.Meta(max_length=4)] = ()
 
 
-def convert(body: Any, kind: type[Body]) -> Body:
+def convert[Body](body: Any, kind: type[Body]) -> Body:
     """Return a body as one of the types above, or raise `ApiError`."""
     try:
         return msgspec.convert(body, kind)

@@ -1,7 +1,5 @@
 """Computes the buckets of an aggregation of logs or spans."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

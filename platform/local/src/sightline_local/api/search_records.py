@@ -1,7 +1,5 @@
 """Spans, logs and events as Datadog's searches return them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import UTC, datetime

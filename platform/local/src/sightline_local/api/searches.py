@@ -1,12 +1,13 @@
 """Datadog's routes that search and aggregate spans, logs and events."""
 
-from __future__ import annotations
-
 import time
 import uuid
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.search_matcher import matches_event
@@ -20,11 +21,6 @@ from sightline_local.search.conditions import SearchError, compile_search, read_
 from sightline_local.search.tables import LOGS, SPANS, Table
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

@@ -3,10 +3,10 @@
 The latter is not in Datadog's specification: https://docs.datadoghq.com/api/latest/service-dependencies/.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.names import normalize_tag_value
@@ -14,9 +14,6 @@ from sightline_local.api.fields import MAX_EPOCH
 from sightline_local.api.responses import ApiError, read_int, respond
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 _CALLS = """

@@ -1,7 +1,5 @@
 """Converts the `query` of a metric SLO to the newer `sli_specification.count`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`/api/v1/slo/{id}/history`: the overall status, with a metric SLO's counts or another SLO's up and down times."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import Any

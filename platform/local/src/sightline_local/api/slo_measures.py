@@ -5,18 +5,13 @@ shows. `slo_status_history` and `error_budget_remaining_history` cover the SLO's
 `error_budget_burndown` is what remains of the whole window's budget: it starts at 100 and never rises.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, Count
 from sightline_datadog.evaluate.slos import Slo, measure, measure_groups, read_slo
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
 
 Window = tuple[int, int]
 _Counts = list[dict["Group", Count]]

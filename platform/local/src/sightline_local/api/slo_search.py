@@ -1,7 +1,5 @@
 """The response of Datadog's SLO search, with the status of each SLO in each of its timeframes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote

@@ -1,9 +1,9 @@
 """`/api/v2/slo/{id}/status`: the status of an SLO in a time range."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
@@ -14,9 +14,6 @@ from sightline_local.api.responses import ApiError, read_int, respond
 from sightline_local.evaluation_sources import open_sources
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 KIND = "slo"

@@ -1,13 +1,14 @@
 """`/api/v1/slo`."""
 
-from __future__ import annotations
-
 import json
 import re
 import uuid
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.checks.slos import UPTIME_MONITORS
@@ -35,11 +36,6 @@ from sightline_local.corrections import CORRECTIONS_BY_SLO
 from sightline_local.evaluation_sources import open_sources
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 KIND = "slo"

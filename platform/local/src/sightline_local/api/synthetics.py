@@ -1,11 +1,12 @@
 """`/api/v1/synthetics/tests` and `/api/v2/synthetics/tests`. Tests are stored, but never run."""
 
-from __future__ import annotations
-
 import secrets
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import fields, synthetics_results, users
@@ -16,11 +17,6 @@ from sightline_local.api.synthetics_body import add_bucket_keys, build_monitor, 
 from sightline_local.api.synthetics_locations import format_location
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 KIND = "synthetics"

@@ -1,7 +1,5 @@
 """Validates a synthetic test's body, removes its write-only fields, and builds its monitor."""
 
-from __future__ import annotations
-
 import secrets
 import string
 import uuid

@@ -1,7 +1,5 @@
 """Datadog's names for the locations of synthetic tests."""
 
-from __future__ import annotations
-
 _AWS = {
     "af-south-1": ("Cape Town", "Africa"),
     "ap-east-1": ("Hong Kong", "APAC"),

@@ -1,18 +1,15 @@
 """Results and uptimes of synthetic tests. They are empty, because the backend never runs the tests."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import fields
 from sightline_local.api.responses import ApiError, Handlers, read_json, respond
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 KIND = "synthetics"

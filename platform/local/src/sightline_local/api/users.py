@@ -1,7 +1,5 @@
 """The backend's only user, in each of Datadog's formats for authors."""
 
-from __future__ import annotations
-
 from typing import Any
 
 HANDLE = "local@sightline"

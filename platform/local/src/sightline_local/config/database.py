@@ -1,7 +1,5 @@
 """The SQLite file: one connection, one lock, versioned schema."""
 
-from __future__ import annotations
-
 import sqlite3
 import threading
 from collections.abc import Iterator

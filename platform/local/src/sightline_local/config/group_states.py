@@ -1,8 +1,7 @@
 """The states of monitors, their transitions, and events."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any
 
@@ -12,7 +11,6 @@ from sightline_datadog.evaluate.states import GroupState, State, Transition
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_local.config.database import Database
 

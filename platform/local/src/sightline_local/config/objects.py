@@ -1,19 +1,15 @@
 """SLOs, monitors, dashboards and other objects of Datadog's API, as pushed."""
 
-from __future__ import annotations
-
 import json
 import threading
+from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Iterable, Mapping
-
     from sightline_local.config.database import Database
 
 Body = dict[str, Any]
-Result = TypeVar("Result")
 _MAX_CACHED_RESULTS = 8
 
 
@@ -102,7 +98,7 @@ class Objects:
             ids = sorted(table.indexes[index].get(key, ()), key=table.created_ms.__getitem__)
             return [table.bodies[object_id] for object_id in ids]
 
-    def derive(self, kind: str, compute: Callable[..., Result], *arguments: Hashable) -> Result:
+    def derive[Result](self, kind: str, compute: Callable[..., Result], *arguments: Hashable) -> Result:
         """Return `compute(all objects of the kind, *arguments)`, such as a search whose pages are read one by one.
 
         The last results are kept until an object of the kind changes.

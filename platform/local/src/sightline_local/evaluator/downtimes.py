@@ -1,7 +1,5 @@
 """Downtimes that mute a monitor."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

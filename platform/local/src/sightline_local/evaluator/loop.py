@@ -1,7 +1,5 @@
 """Evaluates all monitors every few seconds, on a snapshot of the objects, states and telemetry."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping

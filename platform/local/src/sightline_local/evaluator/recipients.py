@@ -3,17 +3,12 @@
 https://docs.datadoghq.com/monitors/notify/notification_rules/#how-matching-works
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
 
 from sightline_datadog.evaluate.message_values import conditions
 from sightline_datadog.evaluate.scopes import matches_scope, read_rule_scope
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from sightline_datadog.evaluate.states import Notification
+from sightline_datadog.evaluate.states import Notification
 
 
 def list_rule_recipients(

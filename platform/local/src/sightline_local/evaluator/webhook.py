@@ -1,12 +1,11 @@
 """Send notifications to a webhook, in order and with retries, in a separate thread."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import queue
 import threading
 import time
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -15,8 +14,6 @@ from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_local.config.group_states import Event, GroupStates
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_local.evaluator.webhook_payload import Notification
 
 TIMEOUT_S = 5.0

@@ -1,7 +1,5 @@
 """The payload of a webhook."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

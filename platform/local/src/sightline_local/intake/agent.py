@@ -1,9 +1,9 @@
 """The HTTP endpoints of the Datadog Agent that tracers use."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
+from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 from starlette.routing import Route
 
@@ -11,16 +11,12 @@ from sightline_local.intake.bodies import FullError, IntakeError, read_body, run
 from sightline_local.intake.ddtrace import MEASURED_KINDS, decode_v04, decode_v05
 from sightline_local.intake.ddtrace_v1 import decode_v1
 from sightline_local.intake.trace_stats import decode_stats
+from sightline_local.store import Store
+from sightline_local.store.arrow_batches import SpanColumns
 from sightline_local.store.peer_tags import PEER_ATTRIBUTES
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.requests import Request
-
     from sightline_local.intake.counters import Counter, Counters
-    from sightline_local.store import Store
-    from sightline_local.store.arrow_batches import SpanColumns
 
 _ANY = ["GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"]
 DISCARDED = (

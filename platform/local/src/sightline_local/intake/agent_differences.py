@@ -4,8 +4,6 @@ The rules are those of its package `opentelemetry-mapping-go/otlp/metrics` v0.86
 Agent that started with this backend.
 """
 
-from __future__ import annotations
-
 import logging
 import math
 import threading

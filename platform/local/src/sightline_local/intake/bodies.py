@@ -1,27 +1,17 @@
 """Reads request bodies in the encodings of Datadog's and OpenTelemetry's clients, within size and time limits."""
 
-from __future__ import annotations
-
 import asyncio
-import sys
 import zlib
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from collections.abc import Callable
+from compression import zstd
+from typing import TYPE_CHECKING, Protocol
 
 from starlette.concurrency import run_in_threadpool
-from starlette.requests import ClientDisconnect
+from starlette.requests import ClientDisconnect, Request
 
 from sightline_core.quantities import format_size
 
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
-
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.requests import Request
-
     from sightline_local.store import Store
 
 MAX_BODY_BYTES = 32 * 1024 * 1024
@@ -32,7 +22,6 @@ _MAX_FRAMES = 1000
 """The rest of the body is copied after each frame."""
 _WINDOW_LOG = 25
 """Frames with a window of more than 32 MB are refused: the decoder would reserve it."""
-T = TypeVar("T")
 
 
 class IntakeError(Exception):
@@ -59,7 +48,7 @@ async def wait_for_room(store: Store, rows: int) -> None:
         await asyncio.sleep(0.02)
 
 
-async def run_decoder(work: Callable[[], T], size: int) -> T:
+async def run_decoder[T](work: Callable[[], T], size: int) -> T:
     """Run `work` on a body, in a thread if the body is large, so that it does not block other requests."""
     return await run_in_threadpool(work) if size > _MAX_INLINE_BYTES else work()
 

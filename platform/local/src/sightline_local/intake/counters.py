@@ -1,7 +1,5 @@
 """Counters of received data by protocol."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
 
 PROTOCOLS = (

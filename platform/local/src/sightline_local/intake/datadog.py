@@ -1,13 +1,13 @@
 """Datadog's HTTP intake for logs and metrics."""
 
-from __future__ import annotations
-
 import math
 import time
+from collections.abc import Awaitable, Callable, Iterable
 from typing import TYPE_CHECKING, Annotated, Any
 
 import msgspec
 import orjson
+from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
@@ -16,16 +16,12 @@ from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, IntakeError, read_body, wait_for_room
 from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.intake.metric_tags import build_tags
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterable
-
-    from starlette.requests import Request
-
     from sightline_local.intake.counters import Counter, Counters
-    from sightline_local.store import Store
 
 _MAX_TAGS = 200
 _MAX_TIME_S = 1 << 32

@@ -4,8 +4,6 @@ A chunk is a list of spans of one trace from one process. The high half of the 1
 span only (`_dd.p.tid`) and applies to all of its spans.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 from itertools import chain
 from math import isfinite
@@ -170,7 +168,7 @@ def _check(columns: SpanColumns, metas: Iterable[Sized], metrics: Iterable[Sized
     for times, minimum in ((columns.start_ns, 1), (columns.duration_ns, 0)):
         if not minimum <= min(times) or max(times) >= MAX_TIME_NS:
             raise IntakeError(400, "invalid span: start and duration must be in nanoseconds")
-    if max(map(add, columns.start_ns, columns.duration_ns)) >= MAX_TIME_NS:
+    if max(map(add, columns.start_ns, columns.duration_ns, strict=True)) >= MAX_TIME_NS:
         raise IntakeError(400, "invalid span: the end is out of range")
     if max(map(len, metas)) > MAX_TAGS or max(map(len, metrics)) > MAX_TAGS:
         raise IntakeError(400, f"a span has more than {MAX_TAGS} tags")

@@ -4,8 +4,6 @@ A string stands where it is first used, and an index in the order of first use w
 https://github.com/DataDog/datadog-agent, `pkg/proto/pbgo/trace/idx`
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -3,11 +3,10 @@
 https://docs.datadoghq.com/developers/dogstatsd/datagram_shell/
 """
 
-from __future__ import annotations
-
 import math
 import re
 import time
+from collections.abc import Callable, Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
@@ -16,16 +15,14 @@ from sightline_local.hostname import HOSTNAME
 from sightline_local.intake import log_records
 from sightline_local.intake.events import build_event
 from sightline_local.intake.metric_tags import build_agent_tags
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.histograms import HistogramSeries
 from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
+from sightline_local.store.series import Kind
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_local.intake.counters import Counter
-    from sightline_local.store import Store
-    from sightline_local.store.series import Kind
 
 _LINE = re.compile(
     r"(?P<name>[^:|\n]{1,250}):(?P<values>[^|\n]+)\|(?P<type>c|g|d|h|ms|s)"

@@ -3,26 +3,23 @@
 They are stored as log records, like those of DogStatsD.
 """
 
-from __future__ import annotations
-
 import math
 import secrets
 import time
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
+
+from starlette.routing import Route
 
 from sightline_datadog.names import normalize_tag
 from sightline_local.intake import log_records
 from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.datadog import build_route, parse_json, store_logs
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from starlette.routing import Route
-
     from sightline_local.intake.counters import Counter
-    from sightline_local.store import Store
 
 MAX_AGE_S = 18 * 3600
 """Maximum age of an event, as in Datadog's API."""

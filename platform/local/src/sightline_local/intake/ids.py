@@ -1,7 +1,5 @@
 """Parse IDs and status codes."""
 
-from __future__ import annotations
-
 U64 = 0xFFFF_FFFF_FFFF_FFFF
 MAX_TIME_NS = 4_294_967_295_000_000_000  # seconds are stored as unsigned 32-bit integers: until February 2106
 _HEX = frozenset("0123456789abcdefABCDEF")
@@ -11,7 +9,7 @@ def parse_status_code(text: object) -> int | None:
     """Return an HTTP status code, None if it is invalid."""
     try:
         number = int(float(text))  # type: ignore[arg-type]  # any type, the exceptions are handled
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         return None
     return number if 0 < number < 1000 else None
 

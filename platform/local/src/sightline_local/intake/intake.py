@@ -1,9 +1,11 @@
 """All protocols that receive telemetry, with a common store and counters."""
 
-from __future__ import annotations
-
+import socket
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from starlette.routing import Route
 
 from sightline_local.intake.agent import Agent
 from sightline_local.intake.counters import Counters
@@ -14,15 +16,7 @@ from sightline_local.intake.log_files import Tail
 from sightline_local.intake.otlp import Otlp
 from sightline_local.intake.otlp_grpc import OtlpGrpc
 from sightline_local.intake.sockets import DatagramReader, bind_udp, bind_unix
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
-    from starlette.routing import Route
-
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 
 class Intake:

@@ -1,7 +1,5 @@
 """Limit the number of items in a request: two bytes of a body can take hundreds once they are decoded."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_local.intake.bodies import IntakeError

@@ -5,28 +5,24 @@ after a crash. A file is identified by its inode and first bytes. A rotated file
 a truncated file is read from its start. An incomplete last line is read when it is complete.
 """
 
-from __future__ import annotations
-
 import codecs
 import glob
 import os
 import threading
 import time
 import zlib
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, BinaryIO
 
 import orjson
 
 from sightline_local.intake import log_records
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from typing import BinaryIO
-
     from sightline_local.intake.counters import Counter
-    from sightline_local.store import Store
 
 _CHUNK = 1024 * 1024
 _FINGERPRINT_BYTES = 256

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/logs/log_configuration/pipelines/#preprocessing
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import UTC, datetime

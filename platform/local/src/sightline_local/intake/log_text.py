@@ -9,8 +9,6 @@
 | others, such as Go's `log` with a span | `dd.trace_id="…"` anywhere |
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import datetime

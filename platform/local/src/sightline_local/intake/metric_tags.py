@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/getting_started/tagging/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from sightline_datadog.names import normalize_tag

@@ -3,8 +3,6 @@
 https://github.com/DataDog/datadog-agent, `pkg/trace/agent/obfuscate.go` and `pkg/obfuscate/redis.go`
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

@@ -3,11 +3,11 @@
 https://opentelemetry.io/docs/specs/otlp/#otlphttp
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING
 
+from google.protobuf.message import Message
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import (
     ExportLogsPartialSuccess,
     ExportLogsServiceRequest,
@@ -23,6 +23,8 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
     ExportTraceServiceRequest,
     ExportTraceServiceResponse,
 )
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.intake.agent_differences import AgentCounts
@@ -32,18 +34,12 @@ from sightline_local.intake.otlp_logs import decode_logs
 from sightline_local.intake.otlp_metrics import MetricIntake
 from sightline_local.intake.otlp_points import count_points
 from sightline_local.intake.otlp_traces import decode_traces
+from sightline_local.store import Store
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from google.protobuf.message import Message
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.intake.counters import Counter, Counters
-    from sightline_local.store import Store
 
-    Take = Callable[[bytes, str, Counter], Awaitable[Message]]
+type Take = Callable[[bytes, str, Counter], Awaitable[Message]]
 
 _BAD_SPAN = "spans with invalid IDs or timestamps"
 _BAD_RECORD = "records with invalid timestamps"

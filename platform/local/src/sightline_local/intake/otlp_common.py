@@ -1,11 +1,10 @@
 """Common parts of OTLP traces, metrics and logs: encodings, attributes, resources, errors."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import math
-from typing import TYPE_CHECKING, Any, TypeVar
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any
 
 import orjson
 from google.protobuf import json_format
@@ -18,8 +17,6 @@ from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.intake.otlp_item_count import ATTRIBUTE_LISTS, check_protobuf
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from opentelemetry.proto.common.v1.common_pb2 import AnyValue, KeyValue
 
 JSON = "application/json"
@@ -48,10 +45,8 @@ _TAGS = {
 }
 """https://github.com/DataDog/datadog-agent, `pkg/opentelemetry-mapping-go/otlp/attributes`"""
 
-M = TypeVar("M", bound=Message)
 
-
-def parse(message: type[M], body: bytes, content_type: str) -> M:
+def parse[M: Message](message: type[M], body: bytes, content_type: str) -> M:
     """Decode a request in protobuf or JSON.
 
     Raises:

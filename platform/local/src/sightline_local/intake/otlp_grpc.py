@@ -3,9 +3,8 @@
 https://opentelemetry.io/docs/specs/otlp/#otlpgrpc
 """
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, NoReturn
 
@@ -16,8 +15,6 @@ from sightline_local.intake.bodies import MAX_BODY_BYTES, FullError, IntakeError
 from sightline_local.intake.otlp_common import PROTOBUF
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_local.intake.otlp import Otlp
 
 _SERVICES = {

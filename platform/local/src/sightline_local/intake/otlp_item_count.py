@@ -4,20 +4,15 @@ A loop over all fields would take as long as decoding. So protobuf's own parser 
 time, with the inner messages as bytes. Those of one field are joined, which merges their lists, and read likewise.
 """
 
-from __future__ import annotations
-
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from google.protobuf import descriptor_pool, message_factory
 from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto, FileDescriptorProto
-from google.protobuf.message import DecodeError
+from google.protobuf.message import DecodeError, Message
 
 from sightline_local.intake import item_limits
 from sightline_local.intake.sketch import read_varint
-
-if TYPE_CHECKING:
-    from google.protobuf.message import Message
 
 ATTRIBUTE_LISTS = frozenset({"attributes", "filtered_attributes", "filteredAttributes", "metadata", "values"})
 """The lists of messages that are not records."""

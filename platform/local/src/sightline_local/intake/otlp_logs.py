@@ -1,7 +1,5 @@
 """Convert OTLP log records."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import orjson

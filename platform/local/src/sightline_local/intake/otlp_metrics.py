@@ -5,8 +5,6 @@ DogStatsD. The last total of a cumulative series is stored by all resource attri
 instances of a service are counted separately.
 """
 
-from __future__ import annotations
-
 import math
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
@@ -36,14 +34,14 @@ from sightline_local.intake.otlp_points import (
     read_number,
     read_points,
 )
+from sightline_local.store import Store
 from sightline_local.store.bins import build_bins, summarise
 from sightline_local.store.metric_buffer import floor_to_slice
+from sightline_local.store.series import Kind
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 
-    from sightline_local.store import Store
-    from sightline_local.store.series import Kind
 
 _CUMULATIVE = metrics_pb2.AGGREGATION_TEMPORALITY_CUMULATIVE
 _NO_VALUE = metrics_pb2.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK

@@ -3,16 +3,12 @@
 https://github.com/DataDog/datadog-agent, `pkg/trace/transform`: `GetOTelOperationNameV2`, `GetOTelResourceV2`
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from sightline_datadog.names import normalize_operation
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    Get = Callable[..., str]
+type Get = Callable[..., str]
 
 _SQL_SYSTEMS = (
     "adabas", "aws.redshift", "cache", "clickhouse", "cloudscape", "cockroachdb", "coldfusion", "db2", "derby", "edb",

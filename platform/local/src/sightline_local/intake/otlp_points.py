@@ -1,20 +1,17 @@
 """Read the points of OTLP metrics."""
 
-from __future__ import annotations
-
 import hashlib
 import math
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from sightline_local.store.bins import Limits
 from sightline_local.store.exponential_histograms import SCALES, Exponential
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
     from opentelemetry.proto.metrics.v1 import metrics_pb2
 
-    from sightline_local.store.bins import Limits
 
 MAX_BUCKETS = 2000
 

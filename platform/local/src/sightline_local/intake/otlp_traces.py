@@ -1,7 +1,5 @@
 """Convert OTLP spans, with operation names, resources and types like Datadog's."""
 
-from __future__ import annotations
-
 import struct
 from typing import TYPE_CHECKING, Any, NamedTuple
 

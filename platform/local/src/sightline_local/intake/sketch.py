@@ -7,8 +7,6 @@ message Store { map<sint32, double> binCounts = 1; repeated double contiguousBin
 https://github.com/DataDog/sketches-go/blob/master/ddsketch/pb/ddsketch.proto
 """
 
-from __future__ import annotations
-
 import math
 import struct
 from collections.abc import Iterator

@@ -1,20 +1,17 @@
 """The sockets of DogStatsD. Each has a thread, since datagrams that are not read in time are lost."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import os
 import socket
 import threading
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_local.intake.counters import Counter
 
 _LOG = logging.getLogger(__name__)

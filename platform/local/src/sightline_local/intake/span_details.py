@@ -3,8 +3,6 @@
 All versions are stored with the tags of version 0.5: `_dd.span_links` and `events`, in JSON.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -91,7 +89,7 @@ def read_structs(structs: Mapping[str, bytes]) -> dict[str, Any]:
         try:
             value = msgspec.msgpack.decode(packed)
             tags[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))
-        except (msgspec.DecodeError, TypeError, ValueError, RecursionError):
+        except msgspec.DecodeError, TypeError, ValueError, RecursionError:
             continue
     return tags
 

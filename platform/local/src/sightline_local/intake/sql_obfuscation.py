@@ -5,8 +5,6 @@ It knows no dialects, so it reads the `#>` of PostgreSQL as a comment of MySQL.
 https://github.com/DataDog/datadog-agent, `pkg/obfuscate`: `sql.go` without an `ObfuscationMode`
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache

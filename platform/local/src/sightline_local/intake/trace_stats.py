@@ -1,7 +1,5 @@
 """Decode client statistics (`/v0.6/stats`): hits, errors and durations that a tracer aggregated itself."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

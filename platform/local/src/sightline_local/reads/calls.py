@@ -2,8 +2,6 @@
 
 # ruff: noqa: S608 - only constants are formatted into the queries
 
-from __future__ import annotations
-
 import re
 import threading
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the failed run with which an investigation begins."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import msgspec

@@ -1,7 +1,5 @@
 """Reads and describes the spans of single traces."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

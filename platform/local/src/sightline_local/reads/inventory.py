@@ -1,7 +1,5 @@
 """What the store contains: until when it has data, its services, its metrics and their tags."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection
 from typing import Any

@@ -1,7 +1,5 @@
 """Lets the analysis read the store, and gives its answers the links and the format of the console's API."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager

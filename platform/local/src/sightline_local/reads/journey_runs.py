@@ -1,7 +1,5 @@
 """The runs of a journey, and one run. Anyone may send a record, so a field of the wrong type counts as missing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -3,8 +3,6 @@
 A journey is its name in one environment. The number of queries is the same for any number of journeys.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Log records that match a filter, and their number over time."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Requests, errors and durations of every service, from its entry spans."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Follows the failing step of a run to the service in which it failed, and to that service's log line."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -2,8 +2,6 @@
 
 # ruff: noqa: S608 - only constants are formatted into the queries
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Services, databases, queues and external hosts, and the calls between them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_local.reads.calls import IN_RANGE, query_calls

@@ -1,7 +1,5 @@
 """Building of SQL conditions."""
 
-from __future__ import annotations
-
 from typing import Any
 
 ROUTE_TAG = r"lower(regexp_replace(route, '<(?:[^:<>]*:)?([^<>]*)>', ':\1', 'g'))"

@@ -1,7 +1,5 @@
 """The status page's data. It is for outsiders, so each field is named here: nothing else of a journey is passed on."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

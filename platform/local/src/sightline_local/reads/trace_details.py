@@ -1,7 +1,5 @@
 """One trace with its spans and log records."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import orjson

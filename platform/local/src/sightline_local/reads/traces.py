@@ -1,7 +1,5 @@
 """Traces with a span that matches a filter."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Compiles a search to an SQL condition, which matches what `matches_event` matches for monitors."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,22 +1,16 @@
 """Stored spans besides logs and events, for the evaluation of monitors."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.query.alert_nodes import SearchAlert
 from sightline_datadog.query.search_terms import TermError
 from sightline_local.search.conditions import compile_filter
 from sightline_local.search.tables import SPANS
 from sightline_local.store.events import StoreEvents, Values
+from sightline_local.store.metric_scans import Rows
 from sightline_local.store.records import MAX_RECORDS, Records
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_datadog.query.alert_nodes import SearchAlert
-    from sightline_local.store.metric_scans import Rows
 
 SPAN_SOURCES = frozenset({"trace-analytics", "spans"})
 """The names of spans in a monitor's query, and in the variables of a formula."""

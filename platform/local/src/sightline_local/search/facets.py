@@ -1,18 +1,15 @@
 """The most frequent values among the rows that match a filter."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.search_matcher import list_texts
+from sightline_local.store import Store
 from sightline_local.store.records import read_attributes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_local.search.tables import Table
-    from sightline_local.store import Store
 
 SAMPLE = 2000
 _MAX_VALUES = 10

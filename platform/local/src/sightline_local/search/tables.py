@@ -1,7 +1,5 @@
 """The tables that can be searched, and the SQL for the keys of a search."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -114,4 +112,4 @@ def _list_pointers(name: str) -> list[str]:
     first, *others = name.replace("~", "~0").replace("/", "~1").split(".")
     dots = len(others)
     choices = product("./", repeat=dots) if dots <= _MAX_MIXED_DOTS else [(".",) * dots, ("/",) * dots]
-    return [f"/{first}" + "".join(map(str.__add__, separators, others)) for separators in choices]
+    return [f"/{first}" + "".join(map(str.__add__, separators, others, strict=False)) for separators in choices]

@@ -1,7 +1,5 @@
 """The bodies of requests. Unknown fields of incidents are ignored, so that a newer detector can send them."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from msgspec import Meta, Struct

@@ -1,10 +1,9 @@
 """Stores incidents, verdicts and feedback as objects of the backend."""
 
-from __future__ import annotations
-
 import json
 import threading
 import uuid
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 import msgspec
@@ -12,8 +11,6 @@ import msgspec
 from sightline_local.api.responses import ApiError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_local.config.objects import Body, Objects
     from sightline_local.security.bodies import Incident, Signed, Triage
 

@@ -1,15 +1,13 @@
 """The backend's evaluator on a simulated clock."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_local.config.group_states import GroupStates
+from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import DATADOG_INTERVAL_S, Evaluator, Runs
 
 if TYPE_CHECKING:
     from sightline_local.config.database import Database
-    from sightline_local.config.objects import Objects
     from sightline_local.simulation.timeline import Timeline
 
 

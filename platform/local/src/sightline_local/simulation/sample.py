@@ -1,20 +1,15 @@
 """The telemetry of a measured time, which can be repeated over another time."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import build_batch, transpose
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS, TIME_COLUMNS
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_local.store import Store
-
-    Row = tuple[Any, ...]
+type Row = tuple[Any, ...]
 
 # By table: the columns of a sample, how they are measured, and a row that stands for the share `weight` of them.
 _METRICS = {

@@ -5,35 +5,30 @@ or a count over any window is a multiple of that slice's, so a long past costs n
 rows at the simulated times, and gets copies of the slice. All queries use the backend's own SQL.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.aggregation import rollup_of
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.source import Series, SumRequest
+from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
+from sightline_datadog.query.tree import MetricQuery
 from sightline_local.search.event_source import EventsAndSpans
 from sightline_local.simulation.sample import Sample, write_metrics, write_records
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import build_table_sql
+from sightline_local.store.events import Values
 from sightline_local.store.metric_buffer import SLICE_S
+from sightline_local.store.metric_scans import Rows
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import Records
 from sightline_local.store.schema import TIME_COLUMNS
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.service_checks import KEPT_S, StoreChecks
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
-    from sightline_datadog.query.tree import MetricQuery
-    from sightline_local.store import Store
-    from sightline_local.store.events import Values
-    from sightline_local.store.metric_scans import Rows
 
 NEVER = 2**32 - 1
 _SPACING_S = 2 * KEPT_S

@@ -3,8 +3,6 @@
 There is no object per span: at 100,000 spans a second, creating the objects would take most of the time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import compress
 from typing import Any

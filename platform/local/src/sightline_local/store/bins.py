@@ -5,8 +5,6 @@ between its neighbours (0.299, 0.3), at most one percent wide. Distributions are
 bounds. Bins of an OpenTelemetry histogram keep the sender's bounds, `(low, high]`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

@@ -1,19 +1,16 @@
 """Stored logs and events, for the evaluation of monitors."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.aggregation import aggregate_events
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
+from sightline_datadog.query.alert_nodes import SearchAlert
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.query.alert_nodes import SearchAlert
     from sightline_local.store.records import Records
 
 Values = dict[Group, list[tuple[Any, float]]]

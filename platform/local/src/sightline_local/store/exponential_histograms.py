@@ -3,14 +3,11 @@
 https://opentelemetry.io/docs/specs/otel/metrics/data-model/#exponentialhistogram
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_local.store.bins import Bin
 
 SCALES = range(-10, 21)

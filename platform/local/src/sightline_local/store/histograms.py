@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/metrics/types/?tab=histogram
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The evidence of journey runs: files in the data directory, with a limit on their total size."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import threading

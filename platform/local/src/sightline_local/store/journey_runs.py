@@ -4,8 +4,6 @@ The table is narrow and has each run once, so that months of runs can be kept an
 whole record, with the steps, stays in `logs`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 SERVICE = "journeys"

@@ -1,7 +1,5 @@
 """A lock file for the data directory, which contains the ID of the process that holds it."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import re

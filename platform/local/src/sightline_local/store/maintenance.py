@@ -4,8 +4,6 @@ DuckDB reuses the freed blocks of its file. The tables get half of the size; the
 trimmed, the write-ahead log and the evidence of journeys.
 """
 
-from __future__ import annotations
-
 import logging
 from typing import TYPE_CHECKING, Any
 

@@ -5,8 +5,6 @@ Cumulative sums and histograms are converted to differences. A difference and th
 in the same transaction, so that a restart of the backend or the sender counts nothing twice.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterable, Sequence

@@ -1,22 +1,19 @@
 """The SQL that reads metric values. One scan answers many queries, since it passes over all series of its time."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.query.tree import MetricQuery
 from sightline_local.store.arrow_batches import build_table_sql
 from sightline_local.store.bins import build_count_sql, compute_quantile
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_datadog.query.tree import MetricQuery
     from sightline_local.store.series import Kind, SeriesRow
 
-    Rows = Callable[..., list[tuple[Any, ...]]]
+type Rows = Callable[..., list[tuple[Any, ...]]]
 
 _DOGSTATSD_S = 10
 _LAST_SECOND = 2**32 - 1

@@ -3,27 +3,21 @@
 Filters and groups are resolved with the index in memory, so that SQL only contains IDs of series.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
-from contextlib import nullcontext
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from itertools import groupby
 from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.aggregation import rollup_of
-from sightline_datadog.evaluate.source import Series, SumRequest
-from sightline_local.store.metric_scans import Aggregation, find_summand, read_percentile, scan_points, scan_sums
+from sightline_datadog.evaluate.source import MetricKind, Series, SumRequest
+from sightline_datadog.query.tree import MetricQuery
+from sightline_local.store.metric_scans import Aggregation, Rows, find_summand, read_percentile, scan_points, scan_sums
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-    from contextlib import AbstractContextManager
-
-    from sightline_datadog.evaluate.source import MetricKind
-    from sightline_datadog.query.tree import MetricQuery
-    from sightline_local.store.metric_scans import Rows
     from sightline_local.store.series import Kind, SeriesIndex, SeriesRow
 
 # If a metric has series of several kinds, the first of these is used.

@@ -1,14 +1,11 @@
 """Writing of series and metric values, within a transaction of the writer."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_local.store.arrow_batches import build_batch, transpose
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
     from sightline_local.store.metric_buffer import Key, Pending
     from sightline_local.store.series import SeriesRow
 

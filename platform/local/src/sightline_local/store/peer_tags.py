@@ -4,13 +4,8 @@ https://docs.datadoghq.com/tracing/services/inferred_services/, and in https://g
 `pkg/trace/config/peer_tags.ini` and `pkg/trace/stats/span_concentrator.go`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from collections.abc import Mapping
 
 PEER_KINDS = ("client", "producer", "consumer")
 _SOURCES = {

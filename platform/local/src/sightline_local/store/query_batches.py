@@ -4,33 +4,28 @@ A scan passes over all series of its time, so one scan per monitor would take qu
 effects: they are first run without data to learn their queries, which are then read together.
 """
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, TypeVar
 
 from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.source import MetricSource, Series, SumRequest
+from sightline_datadog.query.tree import MetricQuery
 from sightline_local.store.metric_buffer import SLICE_S
+from sightline_local.store.metric_scans import Aggregation
 from sightline_local.store.metric_source import SeriesPlan, StoreSource
 from sightline_local.store.retention import Retention
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+type SeriesRequest = tuple[MetricQuery, int, int, int]
+type Batch = dict[SeriesRequest, SeriesPlan]
 
-    from sightline_datadog.evaluate.source import MetricSource, Series, SumRequest
-    from sightline_datadog.query.tree import MetricQuery
-    from sightline_local.store.metric_scans import Aggregation
-
-    SeriesRequest = tuple[MetricQuery, int, int, int]
-    Batch = dict[SeriesRequest, SeriesPlan]
-
-Item = TypeVar("Item")
 BATCH_SLICES = 1_000_000
 """The most stored slices that queries may cover to be read together. It limits the memory."""
 
 
-def batch_queries(sources: Sources, items: Iterable[Item], evaluate: Callable[[Item, Sources], object]) -> MetricSource:
+def batch_queries[Item](
+    sources: Sources, items: Iterable[Item], evaluate: Callable[[Item, Sources], object]
+) -> MetricSource:
     """Return a source of metrics for evaluating each item once. It gives the same answers as that of `sources`."""
     if not isinstance(sources.metrics, StoreSource):
         return sources.metrics

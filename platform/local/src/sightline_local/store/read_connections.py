@@ -1,7 +1,5 @@
 """Read access to the database, for any number of threads."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

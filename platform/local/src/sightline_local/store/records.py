@@ -1,19 +1,16 @@
 """Stored logs, events and service checks, with their attributes as searches name them."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import orjson
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.search_matcher import attribute_of, list_texts
+from sightline_datadog.query import tree
 from sightline_local.tag_index import TagIndex
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_datadog.query import tree
     from sightline_local.store.metric_scans import Rows
 
 Record = dict[str, Any]

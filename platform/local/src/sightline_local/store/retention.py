@@ -1,7 +1,5 @@
 """Retention periods."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 HOUR_S = 3600

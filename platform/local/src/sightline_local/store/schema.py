@@ -5,8 +5,6 @@ finds a trace among millions of spans in milliseconds. A metric value is the sum
 inserts a row. Only replacing a value deletes rows.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_core.errors import SightlineError

@@ -1,7 +1,5 @@
 """The index of series: an integer ID for each (metric, kind, tags), in memory and on disk."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterable, Sequence

@@ -1,19 +1,16 @@
 """Stored service checks, for the evaluation of monitors."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query import tree
+from sightline_datadog.query.alert_nodes import ServiceCheck
 from sightline_local.store.records import SERVICE_CHECK, Records
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alert_nodes import ServiceCheck
 
 KEPT_S = 26 * 3600
 """More than 24 hours, after which a check without new runs has no data."""

@@ -1,7 +1,5 @@
 """The store: open, write and read telemetry."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 import time

@@ -4,9 +4,8 @@ They are computed from all service entry spans when these are written, and kept 
 that send their own statistics are not counted.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_operation, normalize_tag
@@ -15,8 +14,6 @@ from sightline_local.store.arrow_batches import build_batch, transpose
 from sightline_local.store.peer_tags import PEER_ATTRIBUTES, PEER_KINDS, name_peer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_local.store.series import SeriesIndex
 
 _KEYS = ("service", "name", "resource", "status_code", "env", "version", "traffic", "kind", "ends")

@@ -1,7 +1,5 @@
 """The units that metrics were sent with."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:

@@ -5,16 +5,15 @@ rejects new data. Rows that the database rejects would block all others, so they
 skipped, counted and logged.
 """
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import threading
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 import duckdb
-from arro3.core import Table
+from arro3.core import RecordBatch, Table
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.journey_runs import copy_runs
@@ -22,10 +21,6 @@ from sightline_local.store.metric_buffer import MetricBuffer, Pending
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from arro3.core import RecordBatch
-
     from sightline_local.store.metric_writer import SliceWriter
     from sightline_local.store.series import SeriesIndex, SeriesRow
     from sightline_local.store.trace_metrics import OperationWriter

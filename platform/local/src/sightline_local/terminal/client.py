@@ -1,7 +1,5 @@
 """The requests of the `sightline local` commands to a running backend."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Spans, traces, logs and series of the console's API as lines of text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from statistics import fmean
 from typing import Any

@@ -1,37 +1,34 @@
 """Groups firing alerts into incidents: alerts with the same cause belong together."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time
 from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 import duckdb
 
 from sightline_datadog.query import canonical
+from sightline_datadog.query.tree import MetricQuery
 from sightline_investigation import alert_groups
 from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause, list_kpis
 from sightline_investigation.journeys.questions import add_failed_run, name_journeys, reorder_causes
 from sightline_investigation.model import FailedRun, Question, Report
 from sightline_investigation.spans.analysis import write_report
+from sightline_investigation.spans.comparison import Comparison
 from sightline_investigation.spans.explanation import explain
 from sightline_local.api.responses import ApiError
 from sightline_local.reads.failed_runs import find_failed_run
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
+from sightline_local.store import Store
 from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.reported_changes import find_reported_changes
 from sightline_slo.kpi_tags import find_kpis
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-
-    from sightline_datadog.query.tree import MetricQuery
-    from sightline_investigation.spans.comparison import Comparison
     from sightline_local.backend import Backend
-    from sightline_local.store import Store
     from sightline_local.web.monitor_explanation import Explanation
 
 MAX_ENVIRONMENTS = 5

@@ -1,10 +1,9 @@
 """Reads from a dashboard's body what it is about."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.checks.dashboards import find_metric_queries
 from sightline_datadog.documents import Document, Kind
@@ -14,9 +13,6 @@ from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
 
 
 @dataclass(frozen=True, slots=True)

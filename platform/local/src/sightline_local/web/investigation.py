@@ -1,18 +1,20 @@
 """Turns the parameters of `GET /investigation` and the body of `POST /incidents` into questions, and answers them."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
+from sightline_datadog.query.tree import MetricQuery
 from sightline_investigation.alert_groups import AlertList, Symptom, ask_about, list_kpis
 from sightline_investigation.model import MAX_TIME_MS, Gap, Report
 from sightline_investigation.slo_lookup import find_slo
@@ -24,12 +26,6 @@ from sightline_local.web.parameters import read_ms
 from sightline_slo.kpi_tags import find_kpis
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.query.tree import MetricQuery
     from sightline_local.backend import Backend
 
 

@@ -1,11 +1,10 @@
 """Routes of the console's API for journeys, their runs and the evidence of runs."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from starlette.concurrency import run_in_threadpool
-from starlette.responses import FileResponse
+from starlette.requests import Request
+from starlette.responses import FileResponse, Response
 from starlette.routing import Route
 
 from sightline_local import reads
@@ -17,9 +16,6 @@ from sightline_local.web import PREFIX
 from sightline_local.web.parameters import match_cursor, read_end_s, read_ms, read_window
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 # Evidence is content of other sites. Whatever a file contains, it must not run with the console's origin.

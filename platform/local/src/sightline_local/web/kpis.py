@@ -1,20 +1,17 @@
 """Reads the business KPIs of an investigation from the store."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_investigation.losses import Points, add_losses
+from sightline_investigation.model import Report
 from sightline_investigation.spans.periods import EXPORT_DELAY
 from sightline_local.api.query_series import QueryWindow, default_interval, metric_lines
 from sightline_local.evaluation_sources import open_sources
 from sightline_local.metric_metadata import Metadata
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_investigation.model import Report
     from sightline_local.backend import Backend
 
 

@@ -1,26 +1,21 @@
 """Leads from the addresses of Datadog's app, which messages and dashboards have, to the pages of the console."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
+from collections.abc import Mapping
 from functools import partial
 from hashlib import sha256
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlencode
 
-from starlette.responses import HTMLResponse, RedirectResponse
+from starlette.requests import Request
+from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.routing import Route
 
 from sightline_local.intake.ids import parse_decimal_id
 from sightline_local.web.static import HEADERS
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 _PAGES = {

@@ -1,7 +1,5 @@
 """Renders the Markdown of notes as HTML that runs no script and loads nothing."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 

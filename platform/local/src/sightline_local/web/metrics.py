@@ -1,10 +1,10 @@
 """Routes of the console's API for the names, tags and units of metrics."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.query import parse_metric_query, tree
@@ -14,9 +14,6 @@ from sightline_local.metric_metadata import Metadata, Unit
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

@@ -1,17 +1,18 @@
 """Explains the state of a monitor: what was measured, its values over time, and which requests it is about."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula_alert import FormulaWatch
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.metric_alert import MetricWatch
 from sightline_datadog.evaluate.search_alert import SearchWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
+from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import tree
@@ -19,11 +20,7 @@ from sightline_local.metric_metadata import Metadata, Unit, read_fixed_tags
 from sightline_local.web import slo_figures
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
     from sightline_datadog.evaluate.monitor import Monitor
-    from sightline_datadog.evaluate.states import GroupState
 
 FIRING = frozenset({"ALERT", "WARN"})
 _ThresholdWatch = MetricWatch | SearchWatch | FormulaWatch

@@ -1,15 +1,18 @@
 """Routes of the console's API for monitors and incidents."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.composite import list_part_ids
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
+from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_investigation.output.json_fields import to_fields
@@ -24,13 +27,6 @@ from sightline_local.web.monitor_explanation import FIRING, Explanation, evaluat
 from sightline_local.web.parameters import read_end_s, read_window
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState
     from sightline_local.backend import Backend
 
 MAX_GROUPS = 100

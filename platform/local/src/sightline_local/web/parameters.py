@@ -1,16 +1,14 @@
 """Query parameters of the console's API. An invalid one raises `ApiError`; a missing one is None or its default."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import TYPE_CHECKING
 
+from starlette.requests import Request
+
 from sightline_local.api.responses import ApiError, invalid_parameter, read_int
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-
     from sightline_local.backend import Backend
 
 WINDOW_S = 900

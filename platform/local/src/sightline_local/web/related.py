@@ -1,10 +1,11 @@
 """The route of the console's API that finds the dashboards and KPIs of services."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.tag_filters import by_key
@@ -15,11 +16,6 @@ from sightline_local.web.dashboard_subjects import Subjects, read_subjects
 from sightline_slo.kpi_tags import find_kpis, parse_kpi
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

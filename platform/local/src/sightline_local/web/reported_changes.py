@@ -1,16 +1,14 @@
 """The changes that were reported to the local backend."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
+from sightline_investigation.model import ChangeEvent
 from sightline_investigation.reported_changes import list_changes
 from sightline_local.api import dora
 from sightline_local.api.events import list_events
 from sightline_local.api.search_records import format_event
 
 if TYPE_CHECKING:
-    from sightline_investigation.model import ChangeEvent
     from sightline_local.backend import Backend
 
 MAX_CHANGES = 1000

@@ -1,9 +1,10 @@
 """Routes of the console's API that search traces and logs."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api.responses import invalid_parameter, read_int, respond
@@ -15,11 +16,6 @@ from sightline_local.web import PREFIX
 from sightline_local.web.parameters import match_cursor, read_cursor, read_duration, read_flag, read_ms, read_sort
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

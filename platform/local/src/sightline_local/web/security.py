@@ -1,10 +1,10 @@
 """Routes of the console's API for security incidents, verdicts and feedback."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api.responses import read_shape, respond
@@ -13,9 +13,6 @@ from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

@@ -1,7 +1,5 @@
 """The figures of an SLO in the console: status, burn rates, history, data coverage. I/O only through `Sources`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -1,13 +1,15 @@
 """Routes of the console's API for SLOs and events."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.formula import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import Slo, read_slo
 from sightline_datadog.monitor_roles import ParsedMonitor
@@ -18,12 +20,6 @@ from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.parameters import read_end_s
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
-    from sightline_datadog.evaluate.interface import Sources
     from sightline_local.backend import Backend
 
 RECENT_S = 3600

@@ -1,12 +1,12 @@
 """The status page: its data for the console, and one HTML file without scripts or requests."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Mapping
 from html import escape
 from typing import TYPE_CHECKING, Any
 
-from starlette.responses import HTMLResponse
+from starlette.requests import Request
+from starlette.responses import HTMLResponse, Response
 from starlette.routing import Route
 
 from sightline_core.outputs.times import format_date, format_time
@@ -15,11 +15,6 @@ from sightline_local.reads.status_page import MAX_DAYS, StatusFilter, find_statu
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 _POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"

@@ -1,9 +1,9 @@
 """Routes of the console's API for one trace, services and counters."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local import reads
@@ -15,9 +15,6 @@ from sightline_local.web.parameters import read_end_s, read_window
 from sightline_local.web.slos import SloPages
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
 
 

@@ -1,10 +1,10 @@
 """Routes of the console's API for the notes and lists of dashboards."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
@@ -15,16 +15,13 @@ from sightline_datadog.query.search import parse_search
 from sightline_local.api.responses import ApiError, read_json, respond
 from sightline_local.search.conditions import SearchError, compile_search
 from sightline_local.search.tables import LOGS
+from sightline_local.store.metric_scans import Rows
 from sightline_local.store.records import Record, Records
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import read_ms
 
 if TYPE_CHECKING:
-    from starlette.requests import Request
-    from starlette.responses import Response
-
     from sightline_local.backend import Backend
-    from sightline_local.store.metric_scans import Rows
 
 MAX_ROWS = 50
 MAX_NOTE_LENGTH = 100_000

@@ -1,7 +1,5 @@
 """Reads the faults of an earlier JSON report, and says what has become of them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Groups the faulty monitors and SLOs by their cause, so that one renamed tag is one line of the report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Keeps the results of an unfinished audit in the cache folder, so that the next run goes on from there."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from contextlib import suppress
@@ -51,7 +49,7 @@ class Checkpoint:
         try:
             create_state_folder(self.path.parent, 0o700)
             atomic_files.write_text(self.path, json.dumps({"version": VERSION, **content}, default=_list_fields))
-        except (OSError, SightlineError):
+        except OSError, SightlineError:
             return False
         return True
 

@@ -1,7 +1,5 @@
 """Finds the monitors that flap, or have alerted for weeks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Any

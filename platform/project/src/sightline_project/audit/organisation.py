@@ -1,7 +1,5 @@
 """The monitors and SLOs of an organisation, as the documents that the checks take."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import count

@@ -1,7 +1,5 @@
 """An audit as a single HTML file, in the style of the monthly report."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """Derives whether composites, SLO alerts and SLOs of monitors can fire from what they are built of."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Answers whether the alert of a monitor would reach somebody."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from sightline_core.outputs.times import format_time

@@ -1,7 +1,5 @@
 """Runs an audit: lists the objects, checks them in batches, replays monitors, and builds the report."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

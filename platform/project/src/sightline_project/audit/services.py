@@ -1,7 +1,5 @@
 """Finds the services with traffic in APM that no paging monitor or SLO watches."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

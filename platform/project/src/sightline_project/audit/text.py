@@ -1,7 +1,5 @@
 """An audit for the terminal, as Markdown and as JSON."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict

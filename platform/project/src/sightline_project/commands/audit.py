@@ -7,8 +7,6 @@ Exit code 1 for a fault that no tag accepts and no baseline has, 2 if a request 
 checked.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

@@ -5,8 +5,6 @@ programs. In Prometheus, checks that the rules are loaded, current and healthy. 
 each kind, and tries the queries and requests that Sightline needs. Nothing is written. Exit code 1 if a check fails.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 

@@ -5,8 +5,6 @@ Inside a project, add the SLOs and dashboards of further services. No file is ov
 finds no service.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

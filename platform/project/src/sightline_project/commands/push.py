@@ -1,7 +1,6 @@
 """`sightline plan`, `push` and `drift`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -12,13 +11,10 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.project.choice import Choice
 from sightline_core.suggestions import suggestion
-from sightline_datadog.options import drift_options, hide_options, plan_options, push_options
+from sightline_datadog.options import Command, drift_options, hide_options, plan_options, push_options
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_core.project.model import Environment, Project
-    from sightline_datadog.options import Command
     from sightline_datadog.push_request import PushRequest
 
 

@@ -4,8 +4,7 @@ It covers the SLOs with `backend: prometheus`. You deploy the files yourself. No
 Exit code 3 if there is no such SLO.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -13,16 +12,13 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.choice import Choice
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.project.model import Environment, Project
     from sightline_slo.model import Spec
 

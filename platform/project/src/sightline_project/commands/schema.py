@@ -6,8 +6,6 @@ Without KIND, it prints the JSON Schema of sightline.yaml. Editors use a JSON Sc
 `# yaml-language-server: $schema=<file>`.
 """
 
-from __future__ import annotations
-
 from textwrap import fill, indent
 
 import click

@@ -1,7 +1,6 @@
 """Checks the keys and their permissions."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterator
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
@@ -11,8 +10,6 @@ from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
     from sightline_datadog.transport_protocol import Transport
 
 PERMISSIONS = {

@@ -4,8 +4,6 @@ The messages of these verdicts go into the summary for bug reports. So names and
 repeat a query, are only in their `help` and `where`.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

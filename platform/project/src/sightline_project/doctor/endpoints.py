@@ -1,7 +1,5 @@
 """Tries each request that `investigate`, the watcher and `slo report` need, before an incident does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

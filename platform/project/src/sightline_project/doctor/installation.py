@@ -1,7 +1,5 @@
 """Checks that the extras and programs which the parts of a project need are installed."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Collection, Iterator

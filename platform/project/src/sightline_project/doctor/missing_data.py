@@ -1,10 +1,8 @@
 """Finds the queries that have had no data, and the nearest metric or tag that has. It judges each query alone."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.progress import Progress
@@ -15,7 +13,7 @@ from sightline_datadog.query import canonical, tree
 from sightline_datadog.series import Data, Failed, read_separately, split_batches
 from sightline_project.doctor.verdicts import Verdict
 from sightline_project.health.errors import UnreadError
-from sightline_project.health.findings import report_unread
+from sightline_project.health.findings import Finding, report_unread
 from sightline_project.health.queries import (
     JOURNEY_TROUBLES,
     explain_groups,
@@ -26,11 +24,6 @@ from sightline_project.health.queries import (
 )
 from sightline_project.health.reader import DAY_S, Reader
 from sightline_project.health.silence import Use, check_silence
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from sightline_project.health.findings import Finding
 
 MAX_EXPLAINED = 25
 """Each explanation may list metrics or tags, and the hourly limit for that is shared by the whole organisation."""

@@ -1,9 +1,8 @@
 """Finds SLOs that count both the requests that a service serves and the calls that it makes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from sightline_datadog.documents import Document, Kind
@@ -12,8 +11,6 @@ from sightline_project.doctor.verdicts import Verdict
 from sightline_slo.telemetry.traces import NOT_OUTGOING, OUTGOING_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_datadog.transport_protocol import Transport
 
 _TRACE_METRIC = re.compile(r"(trace\..+?)(\.(hits|errors|duration)(\.by_http_status)?)?")

@@ -1,7 +1,5 @@
 """Runs the audit's checks on the monitors and SLOs that a project declares."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any

@@ -1,8 +1,6 @@
 """Answers whether the alerts of a project would reach somebody."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -12,6 +10,7 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.project.moves import Move
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.message_handles import Handle
 from sightline_datadog.external_documents import ExternalDocument
 from sightline_datadog.monitor_roles import ParsedMonitor, explain_refusal
 from sightline_datadog.ownership import Mark
@@ -36,9 +35,6 @@ from sightline_project.health.recipients import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from sightline_datadog.evaluate.message_handles import Handle
     from sightline_datadog.transport_protocol import Transport
 
 _ALERTS = (Kind.MONITOR, Kind.SYNTHETICS)

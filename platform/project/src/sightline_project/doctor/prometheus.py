@@ -1,7 +1,5 @@
 """Checks the Prometheus of each environment: that it evaluates the project's rules, and that they have data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from sightline_core.errors import SightlineError

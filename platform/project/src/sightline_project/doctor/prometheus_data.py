@@ -1,7 +1,5 @@
 """Finds the PromQL queries of SLOs that have had no data, and the metric or label that the server lacks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

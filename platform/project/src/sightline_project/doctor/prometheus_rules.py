@@ -1,7 +1,5 @@
 """Compares the rules that a server has loaded with those of the specs."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Runs all checks in their order."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds out why an SLO has no data in Prometheus, from the standard metrics of OpenTelemetry that the server has."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from itertools import product

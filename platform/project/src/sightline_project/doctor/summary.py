@@ -1,7 +1,5 @@
 """The verdicts of `doctor` for a bug report: without names, queries, addresses or values."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The result of one check."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Literal
 

@@ -1,16 +1,13 @@
 """Why a check did not get its data. A failed request is an exception, so it never looks like missing data."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from sightline_datadog.answers import Complete, Partial, read_answer
 from sightline_datadog.series import Failed
 from sightline_datadog.transport_protocol import Answer
 
-Value = TypeVar("Value")
 _PASSING = re.compile(r"timeout|timed out|try again|internal", re.IGNORECASE)
 _LASTING = re.compile(r"configuration error|pars(e|ing)|invalid", re.IGNORECASE)
 
@@ -38,7 +35,7 @@ def to_error(failure: Failed | Partial[Any], what: str, scope: str) -> UnreadErr
     return UnreadError(f"cannot read {what}: {failure.describe(scope)}")
 
 
-def parse_answer(answer: Answer, parse: Callable[[Any], Value], what: str, scope: str) -> Value:
+def parse_answer[Value](answer: Answer, parse: Callable[[Any], Value], what: str, scope: str) -> Value:
     """Return what `parse` finds in a complete answer; `what` was read, and needs `scope`.
 
     Raises:

@@ -1,7 +1,5 @@
 """What a check finds about one monitor or SLO, for `doctor` and `audit`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum

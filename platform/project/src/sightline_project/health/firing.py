@@ -1,7 +1,5 @@
 """Answers whether a monitor or an SLO can fire: by its data and settings, and last by Datadog's record of it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

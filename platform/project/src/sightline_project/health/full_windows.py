@@ -1,7 +1,5 @@
 """Finds monitors that require a full window of data that is too sparse to fill one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from itertools import accumulate, pairwise

@@ -1,8 +1,7 @@
 """Looks the recipients of notifications up, as far as Datadog's documented API can tell."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Collection
 from difflib import get_close_matches
 from itertools import count
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
@@ -14,8 +13,6 @@ from sightline_datadog.evaluate.message_handles import Handle
 from sightline_datadog.sync.responses import extract
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
     from sightline_datadog.transport_protocol import Transport
 
 _BY_NAME = {

@@ -1,7 +1,5 @@
 """Answers whether one monitor or SLO can fire, by its own queries. Call these in `Reader.run`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

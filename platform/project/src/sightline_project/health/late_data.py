@@ -4,12 +4,10 @@ The newest point of a rare event is old without being late. So a query is left a
 is at most twice its longest recent pause, or if the interval at which it is sent explains the age.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_elapsed
 from sightline_datadog.document_fields import find_referenced, monitor_query, options
@@ -27,10 +25,6 @@ from sightline_project.health.rarity import counts_rare_events
 from sightline_project.health.reader import DAY, HOUR_S, History, Reader
 from sightline_project.health.record import Record
 from sightline_project.health.silence import is_in_rhythm, to_probe
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
 
 LATE_OR_STOPPED = "late or stopped"
 """The check of a finding that a second reading may settle."""

@@ -4,8 +4,6 @@ Searches for different services are joined by OR and grouped by `service`, so th
 The same goes for sources and hosts.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator, Sequence

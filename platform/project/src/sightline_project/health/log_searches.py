@@ -1,7 +1,5 @@
 """Decides whether the logs that a monitor searches still arrive, with the fields that it needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Finds the objects of Datadog's API that do not have the form which the checks rely on."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import UnionType
 from typing import Any

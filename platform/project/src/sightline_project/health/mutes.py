@@ -1,11 +1,10 @@
 """Finds the downtimes that mute a monitor, now or later, for all of its groups or for some."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.outputs.times import format_time
 from sightline_datadog.documents import Document, Kind
@@ -14,9 +13,6 @@ from sightline_datadog.evaluate.group_state import FOREVER
 from sightline_datadog.evaluate.scopes import list_scope_keys, matches_scope, selects_monitor
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.references import Address, references
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping
 
 _TAG = re.compile(r"(?<![\w!.-])([\w.-]+):\(?([\w./*-]+)")
 _GROUPING = re.compile(r"by ?[{(]([^})]*)")

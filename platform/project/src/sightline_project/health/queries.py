@@ -1,7 +1,5 @@
 """The metric queries of a document, and what the names of metrics and tags say about one that has no data."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

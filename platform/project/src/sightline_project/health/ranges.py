@@ -1,7 +1,5 @@
 """Finds thresholds outside of what a query can give. A value that merely has not been reached is no fault."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Callable

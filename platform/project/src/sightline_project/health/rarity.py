@@ -1,7 +1,5 @@
 """Tells by its query whether a monitor reads something that is rightly absent while all is well."""
 
-from __future__ import annotations
-
 from sightline_core.typed_values import pick_list, pick_text
 from sightline_datadog.document_fields import monitor_query, options
 from sightline_datadog.documents import Document

@@ -1,11 +1,9 @@
 """Reads what the checks of monitors ask for, in few requests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from sightline_core.lookup_indexes import group_by
@@ -18,8 +16,6 @@ from sightline_project.health.errors import PendingError, UnreadError, parse_ans
 from sightline_project.health.findings import Chart
 from sightline_project.health.log_counts import LogCounter
 
-Item = TypeVar("Item")
-Value = TypeVar("Value")
 HOUR_S = 3600
 DAY_S = 86400
 BATCH_SIZE = 150
@@ -79,7 +75,7 @@ class Reader:
         self._pending: dict[tuple[str, int, int], None] = {}
         self._answers: dict[str, Any] = {}
 
-    def run(self, check: Callable[[Item], Value], items: Sequence[Item]) -> list[Value]:
+    def run[Item, Value](self, check: Callable[[Item], Value], items: Sequence[Item]) -> list[Value]:
         """Return the result of a check for each item. A check starts again when its queries have been answered."""
         self.now = int(self._clock())
         done: dict[int, Value] = {}
@@ -167,7 +163,7 @@ class Reader:
 
         return self.remember(key, read)
 
-    def remember(self, key: str, read: Callable[[], Value]) -> Value:
+    def remember[Value](self, key: str, read: Callable[[], Value]) -> Value:
         """Call a function only once for a key, also if it fails."""
         if key not in self._answers:
             try:

@@ -1,7 +1,5 @@
 """Finds the handles that an alert reaches, by the conditions of its message and of notification rules."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial

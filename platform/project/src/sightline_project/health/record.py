@@ -8,8 +8,6 @@ https://docs.datadoghq.com/monitors/configuration/#advanced-alert-conditions:
 - A monitor only alerts on missing data once it has had some.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Finds the metric queries that Datadog refuses because of their metric's configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Evaluates a metric monitor on its history, and compares the result with the times at which Datadog triggered it."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence

@@ -6,8 +6,6 @@ day (three, with under a week of points) and three times its longest pause witho
 if another spelling arrives, or if it counts no events and its monitor is two weeks old.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """What the names of metrics, tags and fields suggest: that they count failures, or that two mean the same."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Reads when Datadog says that monitors triggered, from their events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple

@@ -4,27 +4,19 @@ All baselines read the same features, which come from the past only. The isolati
 all events at once, which is an advantage that the others lack.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter, defaultdict, deque
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from importlib.util import find_spec
-from typing import TYPE_CHECKING
 
 import numpy as np
 
-from sightline_secops.bench.metrics import measure
-from sightline_secops.bench.public_dataset import read_events, rename
+from sightline_secops.bench.metrics import Floats, Quality, measure
+from sightline_secops.bench.public_dataset import LabelledSet, read_events, rename
 from sightline_secops.detection.detector import Detector
+from sightline_secops.model.events import Event
 from sightline_secops.model.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Sequence
-
-    from sightline_secops.bench.metrics import Floats, Quality
-    from sightline_secops.bench.public_dataset import LabelledSet
-    from sightline_secops.model.events import Event
 
 _MAX_LOGARITHM = 10
 """Logarithms are divided by this and cut at 1, because half-space trees expect features from 0 to 1."""

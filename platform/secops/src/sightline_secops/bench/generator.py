@@ -3,18 +3,19 @@
 A seed always gives the same run.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import gzip
 import inspect
+from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import groupby
+from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 import numpy as np
 import orjson
+from numpy.typing import NDArray
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
@@ -29,15 +30,8 @@ from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, T
 from sightline_secops.bench.company.routines import NEW_VERSION
 from sightline_secops.bench.company.script_player import Script, Stage
 from sightline_secops.bench.ground_truth import LOGS, TRUTH, Episode, format_truth
+from sightline_secops.model.events import Event, Source
 from sightline_secops.model.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from numpy.typing import NDArray
-
-    from sightline_secops.model.events import Event, Source
 
 Episodes = Literal["development", "development-2", "development-3", "reserve", "none"]
 EPISODES_PER_RUN = 10

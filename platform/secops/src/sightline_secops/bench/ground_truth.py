@@ -1,7 +1,5 @@
 """The truth about some logs: which of their events are attacks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Literal
 

@@ -4,20 +4,15 @@ Equal scores are never ordered by chance or by position: each figure is what a r
 except that the average precision takes them as one threshold, as scikit-learn does.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Sequence
-
-    from numpy.typing import NDArray
-
-    Floats = NDArray[np.float64]
+type Floats = NDArray[np.float64]
 
 _RESAMPLES = 500
 

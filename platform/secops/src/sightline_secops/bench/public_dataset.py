@@ -5,8 +5,6 @@ The *given* labels mark every user agent that begins with the tool's name. The *
 brackets, as S3 logs them, and drop the runs that are one lone check of the login.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections import Counter

@@ -1,7 +1,6 @@
 """The bench's results as tables, which are aligned text and Markdown at once."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.installation import install_command
@@ -9,8 +8,6 @@ from sightline_core.outputs import markdown
 from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_secops.bench.baseline_comparison import Comparison
     from sightline_secops.bench.metrics import Figure
     from sightline_secops.bench.trial_series import Summary, Tally

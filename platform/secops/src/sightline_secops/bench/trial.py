@@ -1,26 +1,22 @@
 """Runs the detector on labelled events, and compares its incidents with the ground truth."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_secops.bench.company.roster import DAY
-from sightline_secops.bench.ground_truth import Episode
+from sightline_secops.bench.ground_truth import Chore, Episode
 from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.score_model import Evidence, remove_signal, score_evidence
+from sightline_secops.model.events import Event
+from sightline_secops.model.incidents import Incident, Step
+from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_secops.bench.generator import RollOut
-    from sightline_secops.bench.ground_truth import Chore
-    from sightline_secops.model.events import Event
-    from sightline_secops.model.incidents import Incident, Step
-    from sightline_secops.model.settings import Settings
 
 _REASONS = 3
 

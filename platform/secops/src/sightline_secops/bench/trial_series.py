@@ -1,7 +1,5 @@
 """Trials on the generated company for many seeds, and what they add up to."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

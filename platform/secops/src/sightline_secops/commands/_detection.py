@@ -1,11 +1,11 @@
 """What `replay`, `watch` and `sigma` have in common."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.console import Console
@@ -16,14 +16,11 @@ from sightline_core.project.discovery import find_valid_project
 from sightline_core.quantities import count_of
 from sightline_datadog.sent_env import announce_env, choose_env, list_monitored_tags
 from sightline_datadog.settings import resolve
+from sightline_secops.events.counts import Counts
 from sightline_secops.runtime.delivery import Destinations
 from sightline_secops.runtime.health import SERVICE
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_secops.events.counts import Counts
     from sightline_secops.sigma.matcher import Matcher
     from sightline_secops.sigma.rules import Rule, Skipped
 

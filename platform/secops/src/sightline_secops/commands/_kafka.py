@@ -1,7 +1,5 @@
 """The options of `watch --kafka`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

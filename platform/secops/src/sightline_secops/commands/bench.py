@@ -3,8 +3,6 @@
 These commands report and do not judge: the exit code is 0 whatever the figures are.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

@@ -4,8 +4,7 @@ WHAT is the ID of an incident or Sigma match, or an actor; the start of an ID or
 unique. It works while `watch` runs, and shows its last checkpoint.
 """
 
-from __future__ import annotations
-
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -15,8 +14,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_secops.commands._options import json_option, print_json, state_option
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_secops.detection.detector import Detector
     from sightline_secops.runtime.state import State
 

@@ -5,9 +5,9 @@ apply in a new network. It is written to a journal in the state folder, and appl
 then on, also by a running `watch`.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Iterable, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -20,9 +20,6 @@ from sightline_secops.commands._options import json_option, print_json, state_op
 from sightline_secops.model.feedback import MAX_DAYS, Feedback
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
-
     from sightline_secops.model.incidents import Incident, Step
     from sightline_secops.runtime.feedback_journal import Entry, Journal
 

@@ -3,8 +3,6 @@
 They alert on what `watch --datadog` sends. Name the folder under `monitors` in sightline.yaml, and push.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

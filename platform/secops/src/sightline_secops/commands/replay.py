@@ -4,8 +4,7 @@ INPUT is a file, a folder, s3://BUCKET/PREFIX, or - for standard input. With --s
 continues where this one ends. Exit code 1 if there are incidents or Sigma matches, 3 if it read no event.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -17,8 +16,6 @@ from sightline_core.quantities import count_of
 from sightline_secops.commands._options import FOLDER, detector_options, print_json
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.pipeline import Pipeline, RunOptions
     from sightline_secops.sigma.matches import Match

@@ -4,10 +4,8 @@ RULES is a file, or a folder that is searched for .yml and .yaml files. A rule t
 reason.
 """
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -24,11 +22,7 @@ from sightline_secops.commands._options import (
     since_option,
     stream_options,
 )
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_secops.events.counts import Rejected
+from sightline_secops.events.counts import Rejected
 
 _MANIFEST = ".sightline-sigma.json"
 _SHOWN_REJECTED = 3

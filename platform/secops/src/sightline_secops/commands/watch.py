@@ -5,10 +5,9 @@ after a crash, it continues from its state. With --json, each revision of an inc
 With --kafka, each INPUT is a topic.
 """
 
-from __future__ import annotations
-
 import sys
 import warnings
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -19,8 +18,6 @@ from sightline_secops.commands._kafka import kafka_options, take_kafka_options
 from sightline_secops.commands._options import detector_options, state_option
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_secops.runtime.finding_store import Finding
 
 _MAX_PRINTED_IDS = 10_000

@@ -1,7 +1,5 @@
 """What an actor does and what is normal for it, in words."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

@@ -1,24 +1,21 @@
 """Cases: the notable events of one actor, close in time. A case whose score is high enough is an incident."""
 
-from __future__ import annotations
-
 import hashlib
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
 from sightline_secops.detection.event_features import name_groups, name_habit
 from sightline_secops.detection.password_spraying import restore_event
+from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.score_model import Evidence, is_grave, score_event
 from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
+from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_secops.detection.profile_store import ProfileStore
-    from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Status
 
 _MAX_PAUSE = 4 * HOUR

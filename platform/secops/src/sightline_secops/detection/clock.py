@@ -1,7 +1,5 @@
 """The detector's time, which wrong clocks in logs cannot turn back or throw ahead."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

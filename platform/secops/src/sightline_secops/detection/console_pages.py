@@ -3,8 +3,6 @@
 Their volume still counts, because a scanner can use the console's credentials.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.knowledge.actions import name_console_page

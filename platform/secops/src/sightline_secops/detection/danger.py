@@ -4,25 +4,20 @@ A merely new step keeps more of its score if it is risky or destroys something. 
 odd for its actor, because honest one-off work can usually wait for working hours.
 """
 
-from __future__ import annotations
-
 import math
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.cases import MIN_HARVEST
+from sightline_secops.detection.cases import MIN_HARVEST, Entry
 from sightline_secops.detection.event_features import find_meaning, is_guess
 from sightline_secops.detection.recent_commands import is_new_namespace
-from sightline_secops.detection.score_model import is_grave, score_event
+from sightline_secops.detection.score_model import Evidence, is_grave, score_event
 from sightline_secops.knowledge.controllers import classify_work, is_controller
 from sightline_secops.knowledge.marks import MARKS
 from sightline_secops.model.events import split_actor
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from sightline_secops.detection.cases import Entry
-    from sightline_secops.detection.score_model import Evidence
     from sightline_secops.detection.snapshots import State
 
 # The weights of a step. All that are below 1 count as merely new.

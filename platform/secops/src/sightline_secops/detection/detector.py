@@ -1,11 +1,11 @@
 """The detector: scores events, collects the notable ones in cases, and reviews those."""
 
-from __future__ import annotations
-
 import math
+from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_secops.detection.actor_descriptions import describe_actor, list_usual
 from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, Entry, excuse_changes, is_change
@@ -26,17 +26,12 @@ from sightline_secops.detection.volume import NO_EXCESS, Excess
 from sightline_secops.knowledge.actions import FINISH
 from sightline_secops.knowledge.controllers import may_concern_command
 from sightline_secops.knowledge.grave_actions import list_grave
-from sightline_secops.model.events import is_federated, split_actor
+from sightline_secops.model.events import Event, is_federated, split_actor
+from sightline_secops.model.incidents import Incident, Status
+from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from numpy.typing import NDArray
-
-    from sightline_secops.model.events import Event
     from sightline_secops.model.feedback import Feedback
-    from sightline_secops.model.incidents import Incident, Status
-    from sightline_secops.model.settings import Settings
 
 __all__ = ["Detector"]
 

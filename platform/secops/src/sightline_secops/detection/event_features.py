@@ -1,7 +1,5 @@
 """What the tables of knowledge say about an event, and the names under which events are remembered."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from functools import lru_cache

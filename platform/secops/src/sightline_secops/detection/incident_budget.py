@@ -1,7 +1,5 @@
 """The daily budget of incidents, and the score that it takes to get a part of it."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,26 +1,23 @@
 """Turns a case into an incident, which an analyst can triage without the logs."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_event
+from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.event_features import MANY_ACTORS, find_meaning, is_guess
+from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.score_model import CRITICAL, HIGH, SIGNALS, remove_signal, score_event, score_evidence
 from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS, SIGNAL_DESCRIPTIONS, SignalContext
 from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.tables import load_techniques
 from sightline_secops.model.incidents import MAX_STEPS, Incident, Reason, Status, Step
+from sightline_secops.model.techniques import Technique
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_secops.detection.cases import Case, Entry
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import ProfileStore
     from sightline_secops.detection.snapshots import State
-    from sightline_secops.model.techniques import Technique
 
 _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
     load_techniques()[key] for key in ("T1110.003", "T1110.004", "T1110.001", "T1078")

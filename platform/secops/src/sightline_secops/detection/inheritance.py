@@ -3,19 +3,13 @@
 Such a history does not say in which cluster a habit was formed, so each cluster gets a copy when it first needs one.
 """
 
-from __future__ import annotations
-
 from copy import copy, deepcopy
-from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY
 from sightline_secops.detection.event_features import name_folder, name_groups, name_habit
 from sightline_secops.detection.profile_store import EDGE_BYTES, ProfileStore, measure_habit
 from sightline_secops.detection.profiles import PLACE
-from sightline_secops.model.events import remove_cluster, split_actor
-
-if TYPE_CHECKING:
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event, remove_cluster, split_actor
 
 _SPAN = 35 * DAY
 """Long enough for a monthly job."""

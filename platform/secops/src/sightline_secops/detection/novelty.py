@@ -1,7 +1,5 @@
 """How new an action, network, place or role is, for the actor and for its peers. Asked once for each window."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 
@@ -84,7 +82,7 @@ class Novelty:
         habit.surprise, habit.peers, habit.debut = 0.0, 1.0, 0.0
         if is_page(event):
             actor.pages += new
-            habit.limits = list(map(max, PAGE_LIMITS, find_limits(habit, in_group, denied=False)))
+            habit.limits = list(map(max, PAGE_LIMITS, find_limits(habit, in_group, denied=False), strict=False))
             return habit
         if not habit.windows:
             habit.rarity *= damping

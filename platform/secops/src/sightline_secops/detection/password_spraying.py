@@ -4,8 +4,6 @@ A `Crowd` tracks one address that tries many accounts, as in password spraying o
 the accounts that are denied in one hour from any address, as in credential stuffing through a botnet.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 

@@ -1,11 +1,8 @@
 """All profiles, within a limit of size."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 from itertools import islice
-from typing import TypeVar
 
 from sightline_secops.detection.clock import DAY, Clock
 from sightline_secops.detection.event_features import (
@@ -40,8 +37,6 @@ _GROUP_ROOM = 16
 _CROWDED = 10_000
 """From `_CROWDED` profiles on, an actor with a single event is only remembered by name."""
 _MAX_IDLE_TIME = 90 * DAY
-
-_E = TypeVar("_E", bound=Edge)
 
 
 @dataclass(slots=True)
@@ -202,7 +197,7 @@ class ProfileStore:
                 size += more
         return size
 
-    def _add_edge(self, edges: dict[str, _E], key: str, edge: _E, *, shared: bool) -> _E:
+    def _add_edge[E: Edge](self, edges: dict[str, E], key: str, edge: E, *, shared: bool) -> E:
         limit = self.settings.max_habits * (_GROUP_ROOM if shared else 1)
         if len(edges) >= limit:
             surplus = len(edges) - limit // 2

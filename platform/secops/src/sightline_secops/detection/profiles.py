@@ -1,7 +1,5 @@
 """What is remembered of an actor or a group. Each record learns from a window only after that has closed."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Recent commands in Kubernetes. They explain what controllers do next, and why somebody works in a new namespace."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_secops.detection.clock import DAY, MINUTE, Clock

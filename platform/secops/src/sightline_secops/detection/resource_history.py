@@ -4,8 +4,6 @@ Only a workload's removal is excused, because attackers also delete what they ha
 which is never used again. What has only a name, such as a trail, is never excused.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """The arithmetic of scores. Everything that an incident's score depends on is in its `Evidence`."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Any, NamedTuple

@@ -1,8 +1,7 @@
 """For each signal, two sentences: what happened, and what is normal."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -16,6 +15,7 @@ from sightline_secops.detection.actor_descriptions import (
     join_names,
     list_usual,
 )
+from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.event_features import (
     find_grave,
     find_meaning,
@@ -27,16 +27,13 @@ from sightline_secops.detection.event_features import (
     name_habit,
 )
 from sightline_secops.detection.novelty import describe_moves
+from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, PREFIX, ROLE, Habit, Profile
 from sightline_secops.detection.score_model import find_tactics
+from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_secops.detection.cases import Entry
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import ProfileStore
-    from sightline_secops.model.events import Event
 
 _RISKS = (
     (0.9, "is hardly ever harmless"),

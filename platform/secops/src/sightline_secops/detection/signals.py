@@ -1,9 +1,8 @@
 """The evidence for one event. This runs for every event, so a routine one leaves early and allocates little."""
 
-from __future__ import annotations
-
 import math
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable
+from typing import NamedTuple
 
 from sightline_secops.detection.clock import DAY, HOUR, Clock
 from sightline_secops.detection.event_features import (
@@ -30,12 +29,8 @@ from sightline_secops.detection.volume import (
     measure_first_use,
     measure_sweep,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_secops.model.events import Event
-    from sightline_secops.model.settings import Settings
+from sightline_secops.model.events import Event
+from sightline_secops.model.settings import Settings
 
 _DENIAL_FACTOR = 2.0
 _TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 5.0, 2.0, 0.5

@@ -1,7 +1,5 @@
 """The state of a detector, and its stored form: a line with the version, then compressed lines of JSON."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

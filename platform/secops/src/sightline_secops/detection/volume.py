@@ -1,7 +1,5 @@
 """Whether an actor does more than usual: events, different targets, bursts, and actions that are new to it."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Parses the records of a chunk or a message, and counts each."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable, Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Finds times that cannot be true, by the clock and by the records around them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 DAY_S = 86400

@@ -1,7 +1,5 @@
 """What became of the records that were read."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
 
 

@@ -1,7 +1,5 @@
 """How much a stream may keep in memory."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, fields
 

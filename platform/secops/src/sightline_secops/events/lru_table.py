@@ -1,13 +1,9 @@
 """A table that forgets what was not used for longest, and is cheap to save."""
 
-from __future__ import annotations
-
 from hashlib import blake2b
-from typing import Generic, TypeVar
 
 import msgspec
 
-_V = TypeVar("_V")
 _start_hash = blake2b(digest_size=8).copy
 """Faster than the constructor."""
 _from_bytes = int.from_bytes
@@ -20,7 +16,7 @@ def digest(text: str) -> int:
     return _from_bytes(hashed.digest())
 
 
-class LruTable(msgspec.Struct, Generic[_V]):
+class LruTable[V](msgspec.Struct):
     """Has two generations. When the entries of the new one weigh more than `capacity`, the old one is dropped.
 
     `forgotten` counts the entries that were lost in this way, and `since` is when the new generation began.
@@ -28,17 +24,17 @@ class LruTable(msgspec.Struct, Generic[_V]):
 
     capacity: int
     weight: int = 0
-    new: dict[int, _V] = {}
-    old: dict[int, _V] = {}
+    new: dict[int, V] = {}
+    old: dict[int, V] = {}
     since: float = 0
     forgotten: int = 0
 
-    def get(self, key: int) -> _V | None:
+    def get(self, key: int) -> V | None:
         """Return a value; None if it is unknown or forgotten."""
         value = self.new.get(key)
         return self.old.get(key) if value is None else value
 
-    def put(self, key: int, value: _V, weight: int = 1) -> None:
+    def put(self, key: int, value: V, weight: int = 1) -> None:
         """Set a value, and make it recent."""
         if key not in self.new:
             if self.weight >= self.capacity:

@@ -1,7 +1,5 @@
 """Finds the source of a record, and parses it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads the records of inputs as their sources wrote them."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The reorder buffer: drops copies, joins the records of one request, and gives events in order of time."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ Sessions are learned when their records are read, and looked up when events are 
 which order the records of one reorder buffer arrive, nor that CloudTrail's times are whole seconds.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

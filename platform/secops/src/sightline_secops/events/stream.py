@@ -1,7 +1,5 @@
 """Gives the events of several inputs in order of time, and can go on exactly where it was stopped."""
 
-from __future__ import annotations
-
 import io
 import math
 import os
@@ -117,7 +115,7 @@ class EventStream:
         """Return the inputs in which no listing of this run has found a file."""
         return self._merger.list_empty()
 
-    def read(self) -> Generator[list[Event], None, None]:
+    def read(self) -> Generator[list[Event]]:
         """Yield batches in order of time, but for late events; when following, an empty one about every second.
 
         Raises:
@@ -126,7 +124,7 @@ class EventStream:
         with closing(self.read_packed()) as batches:
             yield from map(unpack, batches)
 
-    def read_packed(self) -> Generator[bytes, None, None]:
+    def read_packed(self) -> Generator[bytes]:
         """Yield the batches of `read` for `unpack`. The buffer holds events in this form, so that saves time."""
         with closing(self._read()) as batches:
             yield from map(msgspec.msgpack.encode, batches)
@@ -144,7 +142,7 @@ class EventStream:
     def _hold_s(self) -> float:
         return HOLD_CLOUDTRAIL_S if self._state.has_cloudtrail else HOLD_S
 
-    def _read(self) -> Generator[list[Packed], None, None]:
+    def _read(self) -> Generator[list[Packed]]:
         with closing(self._merger):
             if self._follow:
                 yield from self._keep_reading()

@@ -4,8 +4,6 @@ It takes turns. First it polls: logs are parsed and sent to their scopes, and th
 journals. One transaction commits that with the offsets. Then it scores, so only what is committed is ever reported.
 """
 
-from __future__ import annotations
-
 import gc
 import time
 import uuid

@@ -1,7 +1,5 @@
 """Checks a Kafka cluster, and creates a group's own topics. The topics of the logs are only described."""
 
-from __future__ import annotations
-
 import json
 import logging
 import time

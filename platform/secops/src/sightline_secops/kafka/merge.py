@@ -3,8 +3,6 @@
 Only the batches' numbers wait here, so a partition that is far ahead fills the disk and not the memory.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import msgspec

@@ -1,7 +1,5 @@
 """What a scope's journal holds. Kafka keeps these between releases, so a new field needs a default."""
 
-from __future__ import annotations
-
 import msgspec
 
 from sightline_secops.runtime.feedback_journal import Entry

@@ -1,7 +1,5 @@
 """The options of a worker, and the syntax of scopes and of the client's properties."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

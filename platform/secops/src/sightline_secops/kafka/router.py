@@ -1,7 +1,5 @@
 """Turns the messages of an input partition into batches for the scopes, without I/O."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 The folder is a copy: the latest incidents and the outbox are in the store, and move with the scope.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Sequence

@@ -3,8 +3,6 @@
 It has no clock: its steps depend only on the journal. So whoever continues from a snapshot repeats them exactly.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from dataclasses import fields

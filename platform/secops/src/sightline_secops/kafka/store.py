@@ -1,7 +1,5 @@
 """A scope's state as small values of a key-value store: a journal of messages, and snapshots in pieces."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from hashlib import sha256
 from itertools import count, takewhile

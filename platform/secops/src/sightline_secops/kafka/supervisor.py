@@ -1,7 +1,5 @@
 """Keeps a worker in its group through outages, and explains the errors that end it."""
 
-from __future__ import annotations
-
 import logging
 import signal
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """What outlasts a worker's membership of its group: its options, folders and counts, and its output."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

@@ -1,19 +1,16 @@
 """The meaning of an action: from the tables, or else from its verb and the class of its service."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING
 
 from sightline_secops.knowledge.tables import load_table, read_data
+from sightline_secops.model.techniques import Meaning
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_secops.model.events import Source
-    from sightline_secops.model.techniques import Meaning
 
 # Lambda logs `UpdateFunctionCode20150331v2`, CloudFront `CreateDistribution2020_05_31`.
 _API_VERSION = re.compile(r"20\d\d_?\d\d_?\d\d(?:v\d)?\Z")

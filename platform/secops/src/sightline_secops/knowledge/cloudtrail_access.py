@@ -1,7 +1,5 @@
 """Rules for calls to AWS that give somebody access: policies, credentials, sharing and open ports."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator

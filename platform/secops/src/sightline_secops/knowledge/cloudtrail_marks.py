@@ -1,7 +1,5 @@
 """The marks of CloudTrail records: from who calls, and from the rules of the action."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

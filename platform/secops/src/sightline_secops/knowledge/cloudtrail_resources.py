@@ -4,8 +4,6 @@ What can be owned has an ID that AWS never gives out again. What has only a name
 have been that of something older. Nor can Detective's graph: `CreateGraph` returns the old graph if there is one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

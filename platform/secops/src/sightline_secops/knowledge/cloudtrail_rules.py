@@ -4,8 +4,6 @@ Rules search parameters at any depth and in any case, because CloudTrail logs th
 nor alike in all services.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Rules for calls to AWS that weaken a setting, read secrets or start costly work."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Which commands Kubernetes' own controllers finish, and with which actions."""
 
-from __future__ import annotations
-
 import re
 from functools import cache, lru_cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Grave actions: the few that notify whatever the budget and the actor's habits."""
 
-from __future__ import annotations
-
 from functools import cache, lru_cache
 
 from sightline_secops.knowledge.actions import find_key

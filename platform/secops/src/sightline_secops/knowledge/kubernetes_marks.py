@@ -1,7 +1,5 @@
 """The marks of Kubernetes audit events. Those about an object need the audit level `Request` or above."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any

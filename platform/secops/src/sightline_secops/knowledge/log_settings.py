@@ -1,7 +1,5 @@
 """What a request sets in a log other than a trail, and whether that narrows or redirects the log."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

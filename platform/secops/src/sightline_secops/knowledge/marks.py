@@ -4,8 +4,6 @@ A mark comes from values that the API defines, or from comparing two names. It n
 that a user chose, or from the user agent. It describes the request, whether or not that succeeded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

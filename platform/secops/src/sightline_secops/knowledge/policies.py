@@ -1,7 +1,5 @@
 """What an IAM policy document in a request grants. It need not be valid, and may be URL-encoded."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator
@@ -47,7 +45,7 @@ def parse_policy(document: object) -> object:
         return None
     try:
         return json.loads(unquote(document) if document.startswith("%") else document)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

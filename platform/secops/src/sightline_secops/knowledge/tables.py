@@ -1,7 +1,5 @@
 """Reads the tables in `data/`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from importlib import resources

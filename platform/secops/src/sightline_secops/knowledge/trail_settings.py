@@ -1,7 +1,5 @@
 """What a request sets in a trail, and whether the trail then logs at least as much, and to the same places."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

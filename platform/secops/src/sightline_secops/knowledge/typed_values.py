@@ -1,7 +1,5 @@
 """Reads values out of records of any shape. What is missing or has another type is empty."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Vault hashes the texts in requests and responses. Paths, booleans and the descri
 marks come from those. The text of a policy is readable only if the audit device has `log_raw`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Names a request to Vault without the names that users chose for mounts, roles, keys and secrets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache, lru_cache

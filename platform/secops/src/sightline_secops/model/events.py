@@ -1,7 +1,5 @@
 """The one form of an audit event, whatever its source."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple, get_args
 
 Source = Literal["cloudtrail", "kubernetes", "vault", "sign-in"]

@@ -1,7 +1,5 @@
 """An analyst's statement that some activity is expected."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_secops.model.events import Event, is_federated_name, remove_cluster

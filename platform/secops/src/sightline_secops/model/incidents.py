@@ -1,7 +1,5 @@
 """Alerts, and the incidents that group them by actor. As JSON, each is an object with these fields."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

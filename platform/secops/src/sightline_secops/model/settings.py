@@ -1,7 +1,5 @@
 """The settings of a detector."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 __all__ = ["Settings"]

@@ -1,7 +1,5 @@
 """What is known about an action before any event was seen."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

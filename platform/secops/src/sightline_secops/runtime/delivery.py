@@ -7,8 +7,6 @@ Logs and events have the time at which they are sent: Datadog refuses them after
 one that arrives after an outage. The times of the activity are attributes.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The journal of feedback: a file of JSON lines that only grows. Several processes may use it at once."""
 
-from __future__ import annotations
-
 import fcntl
 import math
 import os

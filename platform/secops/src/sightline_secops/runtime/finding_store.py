@@ -1,8 +1,7 @@
 """The incidents and Sigma matches in the state, each in its latest revision, and the outbox of those to send."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeVar
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 import msgspec
 
@@ -11,14 +10,11 @@ from sightline_secops.runtime.limits import DEFAULTS
 from sightline_secops.sigma.matches import LEVELS, Match
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_secops.runtime.state import State
 
 Finding = Incident | Match
 """Of more findings, the oldest are deleted."""
 
-_F = TypeVar("_F", Incident, Match)
 _KINDS: dict[str, type[Any]] = {"Incident": Incident, "Match": Match}
 
 Channel = Literal["console", "logs", "events"]
@@ -61,7 +57,9 @@ def read_finding(state: State, name: str) -> Finding | None:
     return msgspec.json.decode(row[1], type=_KINDS[row[0]]) if row else None
 
 
-def list_findings(state: State, kind: type[_F], *, actor: str | None = None, unshown: bool = False) -> Iterator[_F]:
+def list_findings[F: (Incident, Match)](
+    state: State, kind: type[F], *, actor: str | None = None, unshown: bool = False
+) -> Iterator[F]:
     """Yield findings in order of time: all, those of an actor, or those that changed since `mark_shown`."""
     where = " AND NOT shown" if unshown else ""
     if actor is not None:

@@ -1,7 +1,5 @@
 """The metrics that show whether a detector works."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,6 @@
 """Warnings about inputs that can be read, but probably not as the user meant."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -11,8 +10,6 @@ from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, HOLD_S, EventStrea
 from sightline_secops.runtime.limits import EFFECTS, ORDINARY, count_dropped, name_option
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_secops.runtime.reader.stream import RemoteStream
 
 _WARNING_FACTOR = 10

@@ -1,7 +1,5 @@
 """All limits of a run, by the names of their fields in `Settings` and `Limits`."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 from sightline_secops.events.counts import Counts

@@ -1,7 +1,5 @@
 """The Datadog monitors for what a detector sends, as documents for `sightline datadog plan`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,8 +1,7 @@
 """Compares the IDs, actors and actions that a user typed with those that a state knows."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -13,8 +12,6 @@ from sightline_secops.model.events import SOURCES
 from sightline_secops.runtime.finding_store import list_actors, list_ids
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
     from sightline_secops.model.feedback import Feedback
     from sightline_secops.runtime.state import State
 

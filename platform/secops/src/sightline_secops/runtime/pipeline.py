@@ -4,11 +4,10 @@ Nothing is shown or sent before the checkpoint that contains it. So after a cras
 are read again, and give the same findings for the first time.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter, deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
@@ -18,8 +17,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.detection.clock import DAY
 from sightline_secops.detection.detector import REVIEW_DELAY, Detector
+from sightline_secops.events.counts import Counts, Rejected
 from sightline_secops.events.limits import Limits
 from sightline_secops.events.stream import EventStream
+from sightline_secops.model.events import Event
+from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.incidents import Incident
 from sightline_secops.model.settings import LIMITS
 from sightline_secops.runtime.feedback_journal import Journal
@@ -29,16 +31,11 @@ from sightline_secops.runtime.input_warnings import InputWarnings, explain_new_b
 from sightline_secops.runtime.limits import DEFAULTS, count_dropped
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
 from sightline_secops.runtime.reader.stream import RemoteStream
+from sightline_secops.runtime.state import State
 from sightline_secops.sigma.matches import Match
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from sightline_secops.events.counts import Counts, Rejected
-    from sightline_secops.model.events import Event
-    from sightline_secops.model.feedback import Feedback
     from sightline_secops.runtime.reader.process import ReadingProcess
-    from sightline_secops.runtime.state import State
     from sightline_secops.sigma.matcher import Matcher
 
 REJECTED_FILE = "rejected.jsonl"

@@ -1,7 +1,5 @@
 """The state folder: a lock, and an SQLite database in which one transaction is one checkpoint."""
 
-from __future__ import annotations
-
 import json
 import os
 import sqlite3

@@ -1,9 +1,8 @@
 """Findings and feedback as lines of text. Each text from a log is on one line and has no control characters."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
@@ -15,8 +14,6 @@ from sightline_secops.detection.incident_budget import MAX_SIMILAR_INCIDENTS
 from sightline_secops.model.incidents import MAX_STEPS, Incident, Step
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
     from sightline_secops.detection.detector import Detector
     from sightline_secops.runtime.feedback_journal import Entry
     from sightline_secops.runtime.finding_store import Finding

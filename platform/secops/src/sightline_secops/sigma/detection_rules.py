@@ -4,8 +4,6 @@ Where the backend's query would mean something else than the rule, the test is r
 syntax: https://docs.datadoghq.com/logs/explorer/search_syntax/
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import math

@@ -1,14 +1,11 @@
 """Maps the log sources and field names of Sigma rules to those of the records, and reads their values."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 import orjson
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_secops.model.events import Source
 
 

@@ -1,7 +1,5 @@
 """Runs rules on raw records, some thousands at a time, in an SQLite database in memory."""
 
-from __future__ import annotations
-
 import hashlib
 import ipaddress
 import json

@@ -1,7 +1,5 @@
 """What Sigma rules found. It can be imported without the extra `sigma`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 LEVELS = ("informational", "low", "medium", "high", "critical")

@@ -1,16 +1,16 @@
 """Reads the Sigma rules of files and folders. Each rule is either returned, or named with the reason why not."""
 
-from __future__ import annotations
-
 import warnings
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.outputs.markdown import flat
 from sightline_core.yaml_document import load_all
-from sightline_secops.model.events import MAX_TEXT
+from sightline_secops.model.events import MAX_TEXT, Source
 from sightline_secops.sigma.fields import find_source
 from sightline_secops.sigma.matches import LEVELS
 
@@ -23,12 +23,6 @@ with warnings.catch_warnings():
     from sigma.rule import SigmaDetections
 
     from sightline_secops.sigma.websockets import SUBRESOURCES, include_websockets
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_secops.model.events import Source
 
 
 @dataclass(frozen=True, slots=True)

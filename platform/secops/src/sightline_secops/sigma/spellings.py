@@ -1,7 +1,5 @@
 """How the logs spell the values of a rule. Sigma ignores case, and Datadog does not."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

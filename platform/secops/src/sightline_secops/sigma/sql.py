@@ -5,8 +5,6 @@ pySigma's SQLite backend expects a column for each field. That cannot hold lists
 the backend joins the tests, and each test is replaced here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -3,8 +3,6 @@
 https://github.com/kubernetes/kubectl/issues/1761
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from sigma.conditions import ConditionAND, ConditionFieldEqualsValueExpression, ConditionNOT, ConditionOR

@@ -4,8 +4,6 @@ Kyverno's `*` crosses slashes, and it calls `nginx` `docker.io/nginx`. So globs 
 regular expression on the canonical repository.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -3,10 +3,9 @@
 https://github.com/kyverno/kyverno/tree/v1.19.1/pkg/image/verification/evaluator
 """
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.admission import strict_conditions
@@ -19,15 +18,13 @@ from sightline_signing.admission.image_patterns import (
 )
 from sightline_signing.admission.kubernetes import match_pods, select_namespaces
 from sightline_signing.admission.kyverno import LAST_SOURCE, SOURCES, TIMEOUT_S, UNUSED_LOG, build_credentials
+from sightline_signing.admission.requirements import Requirement
 from sightline_signing.admission.strict_conditions import SOURCE_URI
 from sightline_signing.admission.versions import IMAGE_POLICY
 from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import PROVENANCE, list_result_fields
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_signing.admission.requirements import Requirement
     from sightline_signing.policy.spec import Admission
 
 # For Kyverno, `oldObject` is never null.

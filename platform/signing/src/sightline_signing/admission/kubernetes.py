@@ -1,15 +1,12 @@
 """Kubernetes' part: what needs no registry is checked by the API server itself, also while Kyverno is away."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.admission.image_patterns import list_in_cel, match_in_cel, name_repository_in_cel
 from sightline_signing.admission.kyverno import VERDICTS
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_signing.policy.spec import PolicySpec
 
 _API = "admissionregistration.k8s.io/v1"

@@ -1,8 +1,7 @@
 """Kyverno's part as ClusterPolicies, which pin images to their digests, and verify signatures and attestations."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Sequence
 from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
@@ -21,8 +20,6 @@ from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import list_result_fields
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_signing.policy.spec import Admission
 
 TIMEOUT_S = 15

@@ -1,8 +1,7 @@
 """Renders what a cluster needs to admit only the images that a policy accepts."""
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -12,12 +11,10 @@ from sightline_signing.admission import image_policy, kubernetes, kyverno
 from sightline_signing.admission.requirements import Requirement, list_requirements
 from sightline_signing.admission.unsupported_fields import find_unsupported_fields
 from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY, list_kinds
+from sightline_signing.policy.model import Policy
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_signing.policy.model import Policy
     from sightline_signing.policy.spec import Admission, PolicySpec
 
 PREFIX = "sightline-images"

@@ -1,7 +1,6 @@
 """Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
@@ -10,8 +9,6 @@ from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_signing.policy.spec import Rule
 
 KIND = CLUSTER_POLICY  # a released name

@@ -5,8 +5,6 @@ image and `p` the statement. Kyverno's JMESPath fails on a missing field unless 
 https://github.com/kyverno/go-jmespath/blob/95e59c162877/interpreter.go
 """
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Reports the fields of a policy that a cluster cannot check as `sightline verify` does."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

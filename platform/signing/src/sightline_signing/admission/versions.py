@@ -3,8 +3,6 @@
 `support.json` has what each kind verifies, as measured by tests/signing/admission/test_support.py.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from functools import cache

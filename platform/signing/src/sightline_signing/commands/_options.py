@@ -1,7 +1,5 @@
 """The options that the commands share, and the steps behind them."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

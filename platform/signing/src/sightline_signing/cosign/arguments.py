@@ -1,10 +1,10 @@
 """The arguments of cosign for a signer and an artifact."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
@@ -16,9 +16,6 @@ from sightline_signing.intoto import STATEMENT
 from sightline_signing.policy.model import KeySigner, Trust, TrustedSigner
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
     from sightline_signing.cosign.model import Artifact, Job, Predicate
 
 BUNDLE = "bundle.sigstore.json"
@@ -147,7 +144,7 @@ def _is_current(service: Mapping[str, Any], now: datetime) -> bool:
     try:
         start, end = service["validFor"]["start"], service["validFor"].get("end")
         return datetime.fromisoformat(start) <= now and (end is None or now <= datetime.fromisoformat(end))
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return False
 
 

@@ -1,7 +1,5 @@
 """The reasons for refusing to sign."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_signing.verification.refusals import make_finding
 

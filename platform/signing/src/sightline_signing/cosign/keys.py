@@ -1,21 +1,16 @@
 """Creates key files, and reads the public half of a private key, wherever that is kept."""
 
-from __future__ import annotations
-
 import re
 import tempfile
+from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign.program import Cosign, Credentials
 from sightline_signing.files import write_file
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    AskPassword = Callable[[str], str]
-    """Asks for the password of the key that it is given."""
+type AskPassword = Callable[[str], str]
+"""Asks for the password of the key that it is given."""
 
 PASSWORD = "COSIGN_PASSWORD"  # noqa: S105 - the name of the variable
 _IN_VARIABLE = "env://"

@@ -1,8 +1,6 @@
 """A signing job: the artifact with its rules, the signer, the predicate of an attestation, and the result."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -22,8 +20,6 @@ from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_
 from sightline_signing.verification.signed_bytes import open_regular
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from sightline_signing.policy.spec import Rule
     from sightline_signing.verification.results import Claim
 

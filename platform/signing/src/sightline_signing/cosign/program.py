@@ -1,7 +1,5 @@
 """Finds and runs cosign. A failure becomes an error with a next step, and without secrets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

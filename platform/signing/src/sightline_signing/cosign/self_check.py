@@ -1,27 +1,24 @@
 """Verifies what was just signed, as its users will."""
 
-from __future__ import annotations
-
 import json
 import time
+from collections.abc import Callable, Mapping
+from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
+from sightline_signing.policy.model import Policy
 from sightline_signing.registry.evidence import Evidence, StoredBundle, fetch_evidence
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification.files import read_claims, verify_file
 from sightline_signing.verification.images import verify_evidence
+from sightline_signing.verification.results import Claim, Verdict
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
     from sightline_signing.cosign.model import Job
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.verification.results import Claim, Verdict
 
 _LISTING_WAITS_S = (0, 1, 2, 4)
 """A registry may list a new referrer a moment after it has accepted it."""

@@ -3,14 +3,14 @@
 The bundle of a file is stored beside it, and never replaces that of another signer.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re
 import tempfile
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -19,13 +19,13 @@ from sightline_core.files import read_bytes
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.arguments import BUNDLE, NO_LOG, plan_bundle, plan_legacy
 from sightline_signing.cosign.codes import RefusalError
-from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
-from sightline_signing.cosign.model import Job, Signed, require_plain_file
-from sightline_signing.cosign.program import Credentials
+from sightline_signing.cosign.keys import AskPassword, export_public_key, require_name, unlock_key
+from sightline_signing.cosign.model import Artifact, Job, Predicate, Signed, require_plain_file
+from sightline_signing.cosign.program import Cosign, Credentials
 from sightline_signing.cosign.self_check import find_upload, list_missing, verify_bundle
 from sightline_signing.cosign.signer_selection import choose_signer, list_signers
 from sightline_signing.files import write_file
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.policy.public_keys import read_public_key
 from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.registry.evidence import list_platforms
@@ -34,14 +34,7 @@ from sightline_signing.verification.files import verify_file
 from sightline_signing.verification.images import verify_evidence
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from datetime import datetime
-
-    from sightline_signing.cosign.keys import AskPassword
-    from sightline_signing.cosign.model import Artifact, Predicate
-    from sightline_signing.cosign.program import Cosign
     from sightline_signing.cosign.tokens import TokenSource
-    from sightline_signing.policy.model import Policy, TrustedSigner
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,7 +158,7 @@ def _is_first_entry(bundle: bytes) -> bool:
     try:
         entries: Any = json.loads(bundle)["verificationMaterial"].get("tlogEntries", [])
         return any("logIndex" not in entry for entry in entries)
-    except (ValueError, KeyError, TypeError, AttributeError):
+    except ValueError, KeyError, TypeError, AttributeError:
         return False
 
 

@@ -1,7 +1,7 @@
 """Chooses the signer of the policy that matches this job's token or key."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -15,9 +15,6 @@ from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, Tr
 from sightline_signing.predicates import PROVENANCE, SIGNATURE, SUMMARY, name_predicate_type
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from datetime import datetime
-
     from sightline_signing.cosign.model import Artifact
     from sightline_signing.cosign.tokens import Token, TokenSource
 

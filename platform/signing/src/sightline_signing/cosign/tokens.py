@@ -3,8 +3,6 @@
 Tokens are only decoded, to refuse early what could not verify. It is Fulcio that checks their signatures.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Mapping
@@ -128,7 +126,7 @@ def _read_claims(text: str) -> Any:
     try:
         _, payload, _ = text.split(".")
         return json.loads(base64.urlsafe_b64decode(payload + "=="))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

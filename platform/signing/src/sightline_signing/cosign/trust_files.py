@@ -1,7 +1,5 @@
 """Makes the one file that names a Sigstore instance: a `ClientTrustConfig`."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from importlib import resources
@@ -73,7 +71,7 @@ def compare_trust(file: Path, wanted: dict[str, Any]) -> list[str]:
     """Return the fields in which a file differs, such as `trustedRoot.tlogs`; all of them if it has no trust."""
     try:
         present = _flatten(json.loads(read_text(file))) if file.is_file() else {}
-    except (SightlineError, ValueError, RecursionError):
+    except SightlineError, ValueError, RecursionError:
         present = {}
     fields = _flatten(wanted)
     return sorted(name for name in present.keys() | fields.keys() if present.get(name) != fields.get(name))
@@ -101,7 +99,7 @@ def _parse(what: str, text: str | bytes, where: str) -> dict[str, Any]:
         if _MODELS[what] is TrustedRoot:
             _add_empty_fields(content)
         _MODELS[what].from_json(json.dumps(content))
-    except (ValueError, RecursionError, AttributeError, TypeError):
+    except ValueError, RecursionError, AttributeError, TypeError:
         # The error of the parser quotes the file, which may be a key that was given by mistake.
         fix = "create it with `cosign trusted-root create` or `cosign signing-config create`"
         raise SightlineError(f"not a {what} of Sigstore", where=where, help=fix) from None

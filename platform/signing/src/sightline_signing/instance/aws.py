@@ -1,7 +1,5 @@
 """The CloudFormation template of an instance: signing keys, the buckets of the logs and of TUF, and roles."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from sightline_aws import cloudformation, iam

@@ -3,8 +3,6 @@
 https://github.com/sigstore/fulcio/blob/v1.8.8/docs/oidc.md
 """
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.diagnostics import Diagnostic, Severity, page

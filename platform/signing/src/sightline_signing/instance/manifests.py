@@ -6,8 +6,6 @@ and its rolling update would wait for ever for the lock of the old pod's databas
 Jobs copy the logs to S3 and back, in the layout of https://c2sp.org/tlog-tiles.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_service_account

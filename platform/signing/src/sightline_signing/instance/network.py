@@ -1,7 +1,5 @@
 """The flows of an instance, and the NetworkPolicies that allow only these."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_kube.flows.declarations import VERSION

@@ -1,7 +1,5 @@
 """Renders all files of a policy: for CI, admission, monitoring and a private Sigstore."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path

@@ -4,8 +4,6 @@ A generation is a whole set of keys, servers and logs. Keys are rotated by runni
 cannot change its key. The charts are those of https://github.com/sigstore/helm-charts at commit 196f21263ea3.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """What each signer needs where it signs: the lines for a GitHub job or a pod, or the least permissions on its key."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """The values of the upstream charts. `install.sh` adds the certificates, which are not rendered."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_kube.builders import CONTAINER_SECURITY

@@ -6,8 +6,6 @@ admission/slos.yaml             for `sightline slo push` and `sightline slo test
 admission/agent.yaml            the options of the Datadog Agent's two checks
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

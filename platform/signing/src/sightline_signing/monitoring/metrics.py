@@ -4,8 +4,6 @@ The API server's metrics tell what happened to a request, also while Kyverno is 
 Agent's checks are `kube_apiserver_metrics` and `kyverno`: https://github.com/DataDog/integrations-core
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,6 @@
 """Tests of the monitors for `sightline datadog test`: an hour of health, half an hour of trouble, and health again."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -10,8 +9,6 @@ from sightline_signing.monitoring.metrics import CALLS, CHECKS, DURATIONS, SLOW_
 from sightline_signing.monitoring.monitors import choose_policy, list_monitors, name_key
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_signing.policy.spec import Admission
 
 _WEBHOOK = "name:mutate.kyverno.svc-ignore"

@@ -1,7 +1,6 @@
 """The monitors of admission in a cluster, and its SLOs in the native format of `sightline slo`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -11,8 +10,6 @@ from sightline_signing.admission.policies import PREFIX, TIMEOUT_S, list_namespa
 from sightline_signing.monitoring.metrics import DURATIONS, SLOW_S, WEBHOOKS, Counts, has_rules
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_signing.policy.spec import Admission
 
 SERVICE = "admission"

@@ -1,7 +1,5 @@
 """Reads a policy file, and the keys and the trusted root that it names."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

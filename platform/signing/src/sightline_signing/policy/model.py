@@ -1,20 +1,17 @@
 """A policy with the content of the files that it names."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.yaml_document import Located
 from sightline_signing.policy.patterns import matches
 from sightline_signing.predicates import PROVENANCE_TYPES
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from sightline_core.yaml_document import Located
     from sightline_signing.policy.spec import Attestation, PolicySpec, Rule
 
 GITHUB_ISSUER = "https://token.actions.githubusercontent.com"

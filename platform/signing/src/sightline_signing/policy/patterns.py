@@ -1,7 +1,5 @@
 """Patterns for repositories, file names and identities: `*` is any text without a slash, and `**` is any text."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_core.spec import ParseError

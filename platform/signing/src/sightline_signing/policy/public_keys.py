@@ -1,7 +1,5 @@
 """Reads the public keys of a policy."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 
@@ -27,7 +25,7 @@ def read_public_key(file: Path) -> tuple[str, str]:
         raise SightlineError("this is a private key", help=f"keep it out of the repository, and {_EXPORT}")
     try:
         key = load_pem_public_key(text.encode())
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         raise SightlineError("not a public key in PEM", help=_EXPORT) from None
     der, pem = (key.public_bytes(form, PublicFormat.SubjectPublicKeyInfo) for form in (Encoding.DER, Encoding.PEM))
     return pem.decode(), hashlib.sha256(der).hexdigest()

@@ -1,7 +1,5 @@
 """The policy that `sightline signing init` writes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from textwrap import indent

@@ -1,7 +1,5 @@
 """The fields of a policy file."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Mapping
 from dataclasses import field

@@ -1,20 +1,17 @@
 """The codes of mistakes in a policy file, and the checks that span several fields."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.quantities import count_of
+from sightline_core.spec import Spec
 from sightline_core.suggestions import suggestion
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, TrustedSigner, identify_signer
 from sightline_signing.predicates import TYPES_WITH_SOURCE, VULNERABILITIES
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.spec import Spec
     from sightline_signing.policy.spec import Attestation, Builder, PolicySpec, Rule
 
 _OWNED = re.compile(r"[a-z]+://[^/*]+/[^/*]+/.*|[^/]*@[^/*@]+|[^*]+")

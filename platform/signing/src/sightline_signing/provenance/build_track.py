@@ -4,8 +4,7 @@ The policy limits a builder's level, and a CI platform's certificate has to show
 certificate, only the policy can say what kind of platform a signer is.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_signing.policy.model import GITHUB_ISSUER, KeySigner, Policy
@@ -28,8 +27,6 @@ from sightline_signing.provenance.requirements import (
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_signing.verification.results import Claim
 
 _WORKFLOWS = "/.github/workflows/"

@@ -1,7 +1,5 @@
 """Finds the provenance of an artifact and the summaries of its source, and has their signatures verified."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -1,20 +1,17 @@
 """The SLSA levels of an artifact, and how they are shown."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_signing.provenance.build_track import assess_build
+from sightline_signing.provenance.requirements import Track
 from sightline_signing.provenance.source_track import assess_source
 from sightline_signing.verification.refusals import make_finding
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_signing.provenance.evidence import SlsaEvidence
-    from sightline_signing.provenance.requirements import Track
 
 
 @dataclass(frozen=True, slots=True)

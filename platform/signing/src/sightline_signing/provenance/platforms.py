@@ -1,7 +1,5 @@
 """Describes the running build and its git checkout. Only the variables that are named here are read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Reads what SLSA provenance of version 1 or 0.2 says, whoever wrote it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,6 @@
 """The requirements of a track of SLSA, their codes, and the level that follows from them."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
@@ -9,8 +8,6 @@ from sightline_core.codes import Code
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_signing.policy.spec import Builder
     from sightline_signing.verification.results import Claim
 

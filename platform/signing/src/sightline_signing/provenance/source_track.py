@@ -1,8 +1,7 @@
 """The Source track of SLSA 1.2: https://slsa.dev/spec/v1.2/verifying-source."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.typed_values import pick_list, pick_text
@@ -21,8 +20,6 @@ from sightline_signing.provenance.requirements import (
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_signing.policy.model import Policy
     from sightline_signing.verification.results import Claim
 

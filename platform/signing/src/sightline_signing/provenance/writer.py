@@ -1,7 +1,5 @@
 """Makes the predicate of SLSA provenance, version 1: https://slsa.dev/spec/v1.2/build-provenance."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ https://distribution.github.io/distribution/spec/auth/token/
 https://docs.docker.com/reference/cli/docker/login/#credential-stores
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os
@@ -85,7 +83,7 @@ def _read_login(file: Path, host: str, path: str, environ: Mapping[str, str]) ->
         helper = _find_entry(config.get("credHelpers"), host) or config.get("credsStore")
         login = _ask_helper(helper, host, environ) if helper else None
         return login or _decode(_find_entry(config.get("auths"), host, path) or {})
-    except (ValueError, TypeError, AttributeError, RecursionError):
+    except ValueError, TypeError, AttributeError, RecursionError:
         raise SightlineError(f"{file} is invalid", help=f"repair it, or run `docker login {host}`") from None
 
 
@@ -124,7 +122,7 @@ def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | Non
     try:
         response = json.loads(result.stdout)
         return Login(str(response["Username"]), str(response["Secret"])) if response["Secret"] else None
-    except (ValueError, TypeError, KeyError):
+    except ValueError, TypeError, KeyError:
         raise SightlineError(f"{program} printed no login", help=fix) from None
 
 

@@ -3,8 +3,6 @@
 https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pull
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property

@@ -4,8 +4,6 @@ https://github.com/sigstore/cosign/blob/main/specs/BUNDLE_SPEC.md,
 https://github.com/sigstore/cosign/blob/main/specs/SIGNATURE_SPEC.md
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field

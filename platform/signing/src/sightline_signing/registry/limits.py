@@ -1,7 +1,5 @@
 """What a registry may cost, in memory and in time. Whoever can push to a repository decides what it answers."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_core.errors import SightlineError

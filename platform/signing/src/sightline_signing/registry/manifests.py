@@ -3,8 +3,6 @@
 https://github.com/opencontainers/image-spec/blob/main/descriptor.md
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping
@@ -80,7 +78,7 @@ def read_object(content: bytes) -> dict[str, Any]:
         return {}
     try:
         body = json.loads(content)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return body if isinstance(body, dict) else {}
 

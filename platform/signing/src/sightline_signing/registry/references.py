@@ -3,8 +3,6 @@
 https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pulling-manifests
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 

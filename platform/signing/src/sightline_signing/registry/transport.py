@@ -1,7 +1,5 @@
 """Sends requests to a registry within the limits of size and time, and checks the URLs that it refers to."""
 
-from __future__ import annotations
-
 import io
 import ipaddress
 import socket
@@ -189,7 +187,7 @@ def _is_local(host: str) -> bool:
     try:
         # As the resolver reads it: 127.1, 0x7f000001 and 2130706433 are addresses too.
         address = ipaddress.ip_address(host if ":" in host else socket.inet_aton(host))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return host.rpartition(".")[2] == "localhost"
     address = getattr(address, "ipv4_mapped", None) or address
     return address.is_loopback or address.is_link_local or address.is_unspecified

@@ -1,7 +1,5 @@
 """Lists the members of a zip or tar archive with their digests, in bounded memory. Nothing is extracted."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import stat
@@ -141,5 +139,5 @@ def _abridge(data: bytes) -> str:
 def _format_time(seconds: float) -> str:
     try:
         return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=seconds)).isoformat(" ").removesuffix("+00:00")
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         return "an invalid time"

@@ -1,7 +1,5 @@
 """Compares a folder with the manifest of its release. Signatures are not looked at."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Explains how two files differ: by the members of archives, the values of JSON, or the first different byte."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
@@ -83,7 +81,7 @@ def read_json(path: Path) -> Any:
     """Return the value of a file; None if it is too large, or is not JSON."""
     try:
         return json.loads(path.read_bytes()) if path.stat().st_size <= _MAX_JSON_BYTES else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -1,7 +1,5 @@
 """The manifest of a release: `NAME.release.json` lists its files and images, so that one signature binds them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Compares two builds: files, folders, releases, or the images of OCI layouts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Verifies a release: its manifest, then what the manifest says, then each file and image."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

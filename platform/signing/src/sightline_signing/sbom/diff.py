@@ -1,7 +1,5 @@
 """Compares SBOMs, and orders versions to distinguish upgrades from downgrades."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

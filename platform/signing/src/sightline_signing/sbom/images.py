@@ -1,7 +1,5 @@
 """The SBOM of a container image, by syft."""
 
-from __future__ import annotations
-
 import json
 import re
 import tarfile

@@ -1,7 +1,5 @@
 """Gives licences a form that does not depend on the format of their SBOM."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from typing import Any
@@ -29,7 +27,7 @@ def _split(text: str) -> list[tuple[str, str]]:
     try:
         parsed = Licensing().parse(text, simple=True) if len(text) <= _MAX_EXPRESSION_LENGTH else None
         terms = [] if parsed is None else [(_identify(term), str(term)) for term in _flatten(parsed, "AND")]
-    except (ExpressionError, IndexError, AssertionError, RecursionError):
+    except ExpressionError, IndexError, AssertionError, RecursionError:
         terms = []
     return terms or [(to_reference(text).lower(), text)]
 

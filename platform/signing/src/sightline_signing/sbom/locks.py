@@ -1,7 +1,5 @@
 """Reads lock files in pip's format. cyclonedx-py skips lines that it cannot read, so each is checked here."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -89,7 +87,7 @@ def _read_pin(line: str, where: str) -> Pin:
         raise SightlineError("invalid hash", where=where, help="write --hash=sha256: and 64 hexadecimal digits")
     try:
         requirement = Requirement(_HASH.sub("", line).strip())
-    except (InvalidRequirement, RecursionError):
+    except InvalidRequirement, RecursionError:
         raise SightlineError("not a requirement", where=where, why="expected NAME==VERSION", help=_EXPORT) from None
     exact = [
         clause.version

@@ -1,7 +1,5 @@
 """Gives a CycloneDX document a form that depends on its content alone."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the platforms of an image index, in a registry or an OCI layout."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import closing

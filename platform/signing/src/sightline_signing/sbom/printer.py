@@ -1,8 +1,7 @@
 """Differences and vulnerabilities as text."""
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import code, flat, table
@@ -10,8 +9,6 @@ from sightline_core.outputs.tables import format_table
 from sightline_signing.sbom.diff import KINDS, Change, Comparison
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_signing.sbom.scanner import Vulnerability
 
 _MAX_HASHES_SHOWN = 2

@@ -1,7 +1,5 @@
 """Finds and runs syft, grype and cyclonedx-py."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -1,11 +1,10 @@
 """The SBOMs of Python environments and lock files, by cyclonedx-py."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys
 import tempfile
+from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -18,8 +17,6 @@ from sightline_signing.sbom.normal_form import SPEC_VERSION
 from sightline_signing.sbom.programs import run_tool
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_signing.sbom.locks import Lock
 
 Json = dict[str, Any]

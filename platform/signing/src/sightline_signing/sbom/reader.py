@@ -1,7 +1,5 @@
 """Reads SBOMs in the JSON of CycloneDX and SPDX 2: plain, in attestations, or all of a folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

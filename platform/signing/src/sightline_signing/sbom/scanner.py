@@ -1,7 +1,5 @@
 """The known vulnerabilities of an SBOM's packages, by grype."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Mapping, Sequence

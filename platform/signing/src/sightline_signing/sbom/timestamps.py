@@ -3,8 +3,6 @@
 A timestamp is one of NTIA's minimum elements: https://www.ntia.gov/report/2021/minimum-elements-software-bill-materials-sbom
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from pathlib import Path

@@ -4,8 +4,6 @@ https://github.com/openvex/spec/blob/main/OPENVEX-SPEC.md. Grype can apply them 
 justifications.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The SBOM of a wheel with its locked dependencies."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 import zlib

@@ -1,20 +1,13 @@
 """Opens a key of AWS KMS as a signer of securesystemslib, with errors that say what to do."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 import boto3  # type: ignore[import-untyped]  # boto3 ships none
 from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
-from securesystemslib.signer import AWSSigner  # type: ignore[attr-defined]  # no __all__
+from securesystemslib.signer import AWSSigner, Signature, Signer  # type: ignore[attr-defined]  # no __all__
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from securesystemslib.signer import Signature, Signer  # type: ignore[attr-defined]  # no __all__
 
 
 class _Signer(AWSSigner):

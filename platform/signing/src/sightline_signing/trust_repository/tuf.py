@@ -4,11 +4,10 @@ The root key signs `root` and `targets`, which change with the trust file. The o
 `timestamp`, which expire soon, so that a mirror cannot hold back a change for long.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from tuf.api.exceptions import RepositoryError
@@ -27,9 +26,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 
 if TYPE_CHECKING:
-    from datetime import datetime
-    from pathlib import Path
-
     from securesystemslib.signer import Signer  # type: ignore[attr-defined]  # no __all__
 
     from sightline_signing.policy.model import Trust

@@ -3,8 +3,6 @@
 https://github.com/sigstore/protobuf-specs/blob/main/protos/sigstore_bundle.proto
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -3,8 +3,6 @@
 https://github.com/sigstore/fulcio/blob/main/docs/oid-info.md
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 

@@ -1,10 +1,9 @@
 """Turns a bundle into a claim: who of the policy's signers provably said what about an artifact, and when."""
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Literal
 
@@ -17,6 +16,7 @@ from sightline_signing import dsse
 from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes, payloads
+from sightline_signing.verification.bundles import Bundle
 from sightline_signing.verification.certificates import Certificate, read_certificate
 from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.log_entries import check_entry
@@ -25,10 +25,6 @@ from sightline_signing.verification.results import Claim
 from sightline_signing.verification.signed_bytes import MAX_IN_MEMORY_BYTES, Content, Message
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-    from datetime import datetime
-
-    from sightline_signing.verification.bundles import Bundle
     from sightline_signing.verification.trusted_root import Root
 
 Kind = Literal["image", "file", "payload", "any"]

@@ -1,7 +1,7 @@
 """The conditions of a rule on one claim. Each raises a `RefusalError` if the claim does not meet it."""
 
-from __future__ import annotations
-
+from collections.abc import Collection
+from datetime import datetime
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
@@ -12,14 +12,11 @@ from sightline_signing.predicates import list_result_fields
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification import codes
 from sightline_signing.verification.refusals import RefusalError, quote
+from sightline_signing.verification.results import Claim
 from sightline_signing.verification.sources import check_source  # noqa: F401 - a released name
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
-    from datetime import datetime
-
     from sightline_signing.policy.spec import Rule
-    from sightline_signing.verification.results import Claim
 
 _MAX_NAME_LENGTH = 1024
 

@@ -1,7 +1,5 @@
 """Verifies a file by the bundles next to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from datetime import datetime

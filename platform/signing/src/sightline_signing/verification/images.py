@@ -1,7 +1,5 @@
 """Verifies an image by the evidence in its registry."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import partial

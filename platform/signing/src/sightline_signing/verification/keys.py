@@ -1,7 +1,5 @@
 """Verifies a signature with a public key: ECDSA, RSA or Ed25519."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Checks that an entry of a transparency log is about a signature. Any entry has a valid proof, so this is needed."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads what was signed, an in-toto statement or a legacy payload, once its signature is verified."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -96,7 +94,7 @@ def parse_time(text: Any) -> datetime | None:
     """Return a time with a zone; None for anything else, and for Go's zero time."""
     try:
         time = datetime.fromisoformat(text)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
     return time if time.tzinfo and time.year > 1 else None
 
@@ -126,7 +124,7 @@ def _parse_legacy(payload: bytes) -> dict[str, Any] | None:
     try:
         value: dict[str, Any] = dsse.strict_json(payload, "")
         return value if value["critical"]["type"] == _LEGACY_TYPE else None
-    except (dsse.VerificationError, KeyError, TypeError):
+    except dsse.VerificationError, KeyError, TypeError:
         return None
 
 

@@ -3,10 +3,10 @@
 More evidence never turns a pass into a refusal, except for a trusted verification summary or scan that did not pass.
 """
 
-from __future__ import annotations
-
 import shlex
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from itertools import chain
 from typing import TYPE_CHECKING
 
@@ -15,13 +15,10 @@ from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner, des
 from sightline_signing.predicates import SIGNATURE, VULNERABILITIES, name_predicate_type
 from sightline_signing.verification import codes, conditions, scans, sources
 from sightline_signing.verification.refusals import EvidenceProblem, RefusalError, make_finding, name_evidence, quote
+from sightline_signing.verification.results import Claim
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-    from datetime import datetime
-
     from sightline_signing.policy.spec import Attestation, Rule
-    from sightline_signing.verification.results import Claim
 
 _LATE = (codes.ALTERED, codes.OTHER_ARTIFACT, codes.CERTIFICATE, codes.NOT_LOGGED, codes.OTHER_SIGNER, codes.UNREADABLE)
 """The order of the reasons that anybody can cause. They come after those about the work of a trusted signer."""

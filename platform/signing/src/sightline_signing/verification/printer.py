@@ -1,7 +1,6 @@
 """Prints verdicts, for people or as JSON."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -13,8 +12,6 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_signing.predicates import name_predicate_type
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_core.console import Console
     from sightline_signing.verification.results import Claim, Verdict
 

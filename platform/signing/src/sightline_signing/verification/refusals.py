@@ -1,7 +1,6 @@
 """Why a piece of evidence does not count."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -11,8 +10,6 @@ from sightline_core.outputs import log
 from sightline_signing.predicates import NAMES, PROVENANCE_TYPES, SIGNATURE, name_predicate_type
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.codes import Code
 
 _MAX_QUOTE_LENGTH = 200
@@ -78,7 +75,7 @@ def refusing(code: Code, text: str, why: str) -> Iterator[None]:
     """Turn whatever forged input makes a library raise into a refusal, without its text, which may quote a key."""
     try:
         yield
-    except (RefusalError, KeyboardInterrupt, SystemExit):
+    except RefusalError, KeyboardInterrupt, SystemExit:
         raise
     except BaseException:  # noqa: BLE001 - a panic of a parser in Rust is no `Exception`
         raise RefusalError(code, text, why) from None

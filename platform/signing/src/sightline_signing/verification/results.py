@@ -1,17 +1,14 @@
 """What a verification found."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_signing.predicates import SIGNATURE
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import datetime
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_signing.intoto import Statement
 
 

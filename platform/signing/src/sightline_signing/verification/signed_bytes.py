@@ -1,7 +1,5 @@
 """The bytes that a signature is over: in memory, in a file of any size, or known only by their digest."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import stat

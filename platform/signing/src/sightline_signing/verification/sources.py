@@ -1,7 +1,5 @@
 """Compares the source that provenance names, in any version, with a rule and with its certificate."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

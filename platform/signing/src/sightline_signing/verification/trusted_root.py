@@ -6,17 +6,16 @@ So its steps are called one by one. Unlike it, they respect the end of `validFor
 
 # ruff: noqa: SLF001 - see above
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json
 import logging
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -31,22 +30,15 @@ from sigstore._utils import read_embedded
 from sigstore.errors import Error, VerificationError
 from sigstore.models import TransparencyLogEntry, TrustedRoot
 from sigstore.verify import Verifier
-from sigstore_models.common.v1 import LogId
+from sigstore_models.common.v1 import LogId, TimeRange
 from sigstore_models.rekor import v1 as rekor
 from sigstore_models.trustroot import v1 as trustroot
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.verification import codes
-from sightline_signing.verification.bundles import HASHES
+from sightline_signing.verification.bundles import HASHES, LogEntry
 from sightline_signing.verification.refusals import RefusalError, refusing
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sigstore_models.common.v1 import TimeRange
-
-    from sightline_signing.verification.bundles import LogEntry
 
 # Without a handler, Python prints the library's warnings between ours.
 logging.getLogger("sigstore").addHandler(logging.NullHandler())

@@ -13,7 +13,7 @@ from sightline_telemetry.frameworks.patches import Active, ProcessTelemetry, aro
 from sightline_telemetry.request import current_request
 from sightline_telemetry.wsgi import ENVIRON_KEY
 
-_streams: set["_StandIn"] = set()
+_streams: set[_StandIn] = set()
 
 
 class _StandIn:

@@ -227,11 +227,11 @@ class DdTracing:
         ids = SpanIds.of(context.trace_id or 0, context.span_id or 0)
         return RemoteContext(ids, dict(carrier), context)
 
-    def instrument_flask(self, app: "Flask") -> None:
+    def instrument_flask(self, app: Flask) -> None:
         """Record exceptions on the request's span, which the Flask integration does not do."""
         import flask
 
-        def failed(_sender: "Flask", exception: BaseException, **_: Any) -> None:
+        def failed(_sender: Flask, exception: BaseException, **_: Any) -> None:
             entry = self.entry()
             if entry is not None:
                 entry.record_error(exception)
@@ -300,7 +300,7 @@ class DdTracing:
         if "DD_CELERY_DISTRIBUTED_TRACING" not in os.environ:
             ddtrace.config.celery["distributed_tracing"] = True
 
-    def instrument_engine(self, engine: "Engine") -> None:
+    def instrument_engine(self, engine: Engine) -> None:
         """Trace the statements of an engine by ddtrace's SQLAlchemy integration."""
         from ddtrace.contrib.sqlalchemy import trace_engine
 

@@ -84,7 +84,7 @@ class NoTracing(OtelContext):
         """Do nothing."""
         return nullcontext()
 
-    def instrument_flask(self, app: "Flask") -> None:
+    def instrument_flask(self, app: Flask) -> None:
         """Set the IDs of every request."""
         app.wsgi_app = self.wrap_wsgi(app.wsgi_app)  # type: ignore[method-assign]  # as Flask documents it
 
@@ -118,7 +118,7 @@ class NoTracing(OtelContext):
     def instrument_celery(self) -> None:
         """Do nothing."""
 
-    def instrument_engine(self, engine: "Engine") -> None:
+    def instrument_engine(self, engine: Engine) -> None:
         """Do nothing."""
 
     def add_propagation_headers(self, headers: dict[str, str]) -> None:

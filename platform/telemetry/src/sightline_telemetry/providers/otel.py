@@ -120,7 +120,7 @@ class _Processor(BatchSpanProcessor):
         """Export the spans within the time limit and stop."""
         try:
             self._batch_processor.shutdown(int(self.timeout_s * 1000))
-        except (AttributeError, TypeError):  # older versions take no time limit
+        except AttributeError, TypeError:  # older versions take no time limit
             run_limited(super().shutdown, self.timeout_s)
 
 
@@ -215,7 +215,7 @@ class OtelTracing(OtelContext):
         with suppress_instrumentation():
             yield
 
-    def instrument_flask(self, app: "Flask") -> None:
+    def instrument_flask(self, app: Flask) -> None:
         """Trace requests by the Flask instrumentation, without its metrics: `request` records our own."""
         from opentelemetry.instrumentation.flask import FlaskInstrumentor
 
@@ -255,7 +255,7 @@ class OtelTracing(OtelContext):
 
         self._instrument(CeleryInstrumentor)
 
-    def instrument_engine(self, engine: "Engine") -> None:
+    def instrument_engine(self, engine: Engine) -> None:
         """Trace the statements of an engine by the tracer class of the SQLAlchemy instrumentation.
 
         Its `instrument()` refuses SQLAlchemy 2.1, although it works, and adds a span to every `connect()`.

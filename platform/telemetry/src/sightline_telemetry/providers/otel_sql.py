@@ -54,7 +54,7 @@ class SummaryTracer(EngineTracer):
         del db_name
         return (summarise(statement) if isinstance(statement, str) else "") or str(self.vendor)
 
-    def _set_db_client_span_attributes(self, span: "Span", statement: object, *rest: Any) -> None:
+    def _set_db_client_span_attributes(self, span: Span, statement: object, *rest: Any) -> None:
         # Newer versions pass the name of the database before the attributes.
         super()._set_db_client_span_attributes(span, statement, *rest)
         name = self._operation_name(None, statement)

@@ -1,7 +1,5 @@
 """The options of `sightline run`, and its exit code."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import sys

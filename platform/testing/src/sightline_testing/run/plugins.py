@@ -1,7 +1,5 @@
 """Offers the fixture to each pytest that the command starts, without installing anything."""
 
-from __future__ import annotations
-
 import os
 import socket
 import threading

@@ -1,7 +1,5 @@
 """Runs the user's command as if nothing stood between them, and reads its output on the way."""
 
-from __future__ import annotations
-
 import os
 import queue
 import re

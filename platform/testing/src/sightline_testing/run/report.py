@@ -1,7 +1,5 @@
 """What a run has sent, which monitors it has fed, and its cardinality."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any

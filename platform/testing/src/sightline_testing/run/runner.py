@@ -1,7 +1,5 @@
 """The steps of `sightline run`: choose the project, start the backend, run the command, and measure."""
 
-from __future__ import annotations
-
 import logging
 import os
 import sys

@@ -1,7 +1,5 @@
 """Serves one process of pytest, whose connection is the standard input."""
 
-from __future__ import annotations
-
 import os
 import socket
 

@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/account_management/billing/custom_metrics/
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,6 @@
 """Finds which queries of a project match the data in a store, and the nearest names for the others."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import asdict, replace
 from functools import cache
 from itertools import chain
@@ -17,6 +16,7 @@ from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 from sightline_datadog.query.printer import search_text
 from sightline_local.search.conditions import SearchError, compile_search
 from sightline_local.search.tables import LOGS, SPANS
+from sightline_local.store import Store
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import SERVICE_CHECK, Records
 from sightline_local.store.series import SeriesIndex
@@ -28,9 +28,6 @@ from sightline_testing.server.coverage_queries import Query, Search, list_uses
 from sightline_testing.server.searches import explain_search
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_local.store import Store
     from sightline_testing.server.project import Declared
 
 _ALWAYS = (0, 2**32)

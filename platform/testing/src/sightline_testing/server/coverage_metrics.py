@@ -1,18 +1,13 @@
 """Explains a metric query without data, as `doctor` does, from the index of series."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_core.quantities import join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.query import tree
 from sightline_local.store.metric_scans import read_percentile
+from sightline_local.store.series import SeriesIndex, SeriesRow
 from sightline_project.health.queries import explain_operation, explain_tags, find_traffic
-
-if TYPE_CHECKING:
-    from sightline_local.store.series import SeriesIndex, SeriesRow
 
 
 def explain_metric(index: SeriesIndex, query: tree.MetricQuery) -> str:

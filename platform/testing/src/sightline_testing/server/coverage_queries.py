@@ -1,11 +1,11 @@
 """Lists the monitors, SLOs and widgets of a project with the queries that they depend on."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
+from sightline_core.diagnostics import Span
 from sightline_core.lookup_indexes import group_by
 from sightline_core.typed_values import pick
 from sightline_datadog.document_fields import monitor_query, options, widgets
@@ -19,11 +19,6 @@ from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_datadog.references import references
 from sightline_project.health.queries import list_mapping_queries, simplify
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Span
 
 _SOURCES = {
     **dict.fromkeys(("logs", "log_query", "log_stream", "logs_stream", "logs_pattern_stream"), "logs"),

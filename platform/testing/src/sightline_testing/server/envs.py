@@ -1,18 +1,12 @@
 """Which values of the tag `env` the queries of monitors and SLOs ask for."""
 
-from __future__ import annotations
+from collections.abc import Iterator, Sequence
 
-from typing import TYPE_CHECKING
-
+from sightline_datadog.documents import Document
 from sightline_datadog.evaluate.tag_filters import matches
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_testing.server.coverage_queries import list_uses
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_datadog.documents import Document
 
 
 def list_envs(documents: Sequence[Document]) -> list[str]:

@@ -4,8 +4,6 @@
 connection may speak HTTP or OTLP's gRPC.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable, Mapping
@@ -71,7 +69,7 @@ class _Handler(BaseHTTPRequestHandler):
         headers = {name: value for name, value in self.headers.items() if name.lower() not in _FRAMING}
         try:
             body = self._read_body()
-        except (ValueError, OverflowError, MemoryError):
+        except ValueError, OverflowError, MemoryError:
             self.send_error(HTTPStatus.BAD_REQUEST, "Invalid length")
             return
         response = _send(self._list_urls(), self.command, self.path, headers, body)

@@ -1,7 +1,5 @@
 """Answers one process of pytest. It imports the project and the backend only when they are asked for."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import socket

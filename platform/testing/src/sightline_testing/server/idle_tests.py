@@ -4,8 +4,7 @@ OpenTelemetry exports its up-down counters and observable gauges for as long as 
 `http.server.active_requests` in every later test.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -13,8 +12,6 @@ from sightline_datadog.evaluate.states import State
 from sightline_testing.server.monitors import Monitor, list_sources
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_testing.results import MonitorResult
     from sightline_testing.server.scenario import Traffic
 

@@ -1,7 +1,5 @@
 """What the backend has refused or lost."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from sightline_local.backend import Backend

@@ -1,7 +1,6 @@
 """The monitors of a project by their keys, as objects of the backend."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
@@ -19,8 +18,6 @@ from sightline_testing.server.coverage_queries import Query, Search, list_uses
 from sightline_testing.server.envs import excludes_env, list_envs
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_local.config.objects import Body
     from sightline_testing.server.project import Declared
 

@@ -1,21 +1,21 @@
 """The project whose monitors are tested, and the choice of its environment."""
 
-from __future__ import annotations
-
 import threading
 from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.project.choice import choose_tag
 from sightline_core.project.discovery import find_project
+from sightline_core.project.model import Environment, Project
 from sightline_core.project.reader import read_project
 from sightline_core.suggestions import suggestion
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import NOT_CHECKED, ExternalDocument
 from sightline_datadog.query import tree
 from sightline_datadog.references import UNKNOWN_REFERENCE
@@ -25,14 +25,6 @@ from sightline_project.part_compiler import read_external, require_path
 from sightline_testing.coverage_results import PROJECT_EXCLUDE
 from sightline_testing.server.coverage_queries import list_uses
 from sightline_testing.server.envs import list_envs
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Environment, Project
-    from sightline_datadog.documents import Document
 
 _PRODUCTION = ("prod", "production")
 _NOT_CHECKED = ": not checked"

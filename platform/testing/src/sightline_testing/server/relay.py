@@ -4,8 +4,6 @@ A tracer reads its addresses once, long before a test asks for the fixture's bac
 same telemetry belongs both to the whole run and to one test.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import threading

@@ -1,17 +1,16 @@
 """What the pytest process can ask of the backend. Arguments and results are JSON."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from contextlib import closing
 from dataclasses import asdict, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_local.backend import Backend
 from sightline_local.simulation.sample import read_sample
 from sightline_local.simulation.timeline import Phase, Timeline
 from sightline_local.store.metric_buffer import SLICE_S
@@ -30,12 +29,9 @@ from sightline_testing.server.monitors import (
     select_monitors,
 )
 from sightline_testing.server.project import Declared, TestedProject
+from sightline_testing.server.relay import Relay
 from sightline_testing.server.scenario import START, Scenario, Traffic, read_traffic
 from sightline_testing.server.store import CURRENT, ClearableStore
-
-if TYPE_CHECKING:
-    from sightline_local.backend import Backend
-    from sightline_testing.server.relay import Relay
 
 _HIDDEN_LEVEL = "in logs of {service}, `{field}` turns {level} into {status}. {help}"
 

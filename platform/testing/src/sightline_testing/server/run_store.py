@@ -1,7 +1,5 @@
 """A store for the telemetry of tests, which gives it the env that the project's monitors read."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import Counter

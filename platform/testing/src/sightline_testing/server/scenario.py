@@ -1,9 +1,8 @@
 """A test's traffic, continued after its baseline, and what the monitors do in that time."""
 
-from __future__ import annotations
-
 import math
 import re
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.durations import Form, format_duration, parse_seconds
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.search_alert import rollup_of
 from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.evaluate.states import GroupState, State
@@ -23,15 +23,12 @@ from sightline_local.evaluator.loop import DATADOG_INTERVAL_S
 from sightline_local.simulation.monitors import Simulation
 from sightline_local.simulation.sample import Sample, read_sample
 from sightline_local.simulation.timeline import Phase, Timeline
+from sightline_local.store import Store
 from sightline_local.store.metric_buffer import COUNTER_EXPIRY_S
 from sightline_testing.results import MonitorResult
 from sightline_testing.server.store import CURRENT
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_local.store import Store
     from sightline_testing.server.monitors import Monitor
 
 START = 1_736_942_400

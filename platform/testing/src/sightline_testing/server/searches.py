@@ -1,8 +1,6 @@
 """Searches spans and logs, and explains a search that finds too little."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of, join_names
@@ -12,10 +10,8 @@ from sightline_datadog.query.printer import search_text
 from sightline_datadog.query.search_terms import FREE_TEXT, FULL_TEXT, read_term
 from sightline_local.search.conditions import SearchError, compile_filter, read_search
 from sightline_local.search.tables import LOGS, SPANS, Table
+from sightline_local.store.metric_scans import Rows
 from sightline_local.store.records import read_attributes
-
-if TYPE_CHECKING:
-    from sightline_local.store.metric_scans import Rows
 
 TABLES = {table.name: table for table in (SPANS, LOGS)}
 MAX_NEAREST = 3

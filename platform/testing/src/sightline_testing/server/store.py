@@ -1,22 +1,17 @@
 """A store that holds the telemetry of one test at a time."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Mapping
 from itertools import compress
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.schema import TIME_COLUMNS
+from sightline_local.store.series import Kind
 from sightline_testing.server.cardinality import is_custom
 from sightline_testing.server.run_store import RunStore
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_local.store.arrow_batches import LogColumns, SpanColumns
-    from sightline_local.store.series import Kind
 
 CURRENT = (86_400, 2**32 - 1)
 """The Unix seconds of the current test's data, whatever its clock says. Other data is moved to the second 0."""

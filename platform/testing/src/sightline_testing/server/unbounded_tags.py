@@ -3,8 +3,6 @@
 Values are as Datadog stores them: in lowercase, and with `_` for characters such as `@` and `?`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

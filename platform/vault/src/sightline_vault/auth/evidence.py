@@ -1,7 +1,5 @@
 """The known facts about a denied login or request, without secrets."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import json
@@ -164,7 +162,7 @@ def read_claims(jwt: str) -> Token:
         return Token(problem=f"a JWT has three parts, this one has {len(parts)}")
     try:
         claims = json.loads(base64.urlsafe_b64decode(parts[1] + "=" * (-len(parts[1]) % 4)))
-    except (binascii.Error, ValueError, RecursionError):
+    except binascii.Error, ValueError, RecursionError:
         return Token(problem="the payload is not base64-encoded JSON")
     if not isinstance(claims, dict):
         return Token(problem="the payload is not a JSON object")

@@ -1,7 +1,5 @@
 """Collects evidence from the token's claims, the spec, Vault and the API server, as far as permissions allow."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, replace
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Turns evidence into findings and a one-line summary, and names the evidence that is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

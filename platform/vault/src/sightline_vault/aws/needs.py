@@ -4,8 +4,6 @@ Actions: https://docs.aws.amazon.com/service-authorization/latest/reference/list
 https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html (permissions).
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role

@@ -3,8 +3,6 @@
 <https://developer.hashicorp.com/vault/api-docs/system/storage/raftautopilot>
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

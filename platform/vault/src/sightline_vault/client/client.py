@@ -1,8 +1,7 @@
 """Sends requests to a cluster. If a server is down, sealed or without a leader, the next one is asked."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, BinaryIO, Self
 from urllib.parse import urlsplit
@@ -12,8 +11,6 @@ from sightline_core.http_client.retry_policy import RetryPolicy, asked_wait, no_
 from sightline_vault.client.transport import Answer, HttpTransport, Request, VaultError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
     from sightline_vault.client.connection import Connection, Secret
 
 _REDIRECTS = {301, 302, 307, 308}

@@ -1,7 +1,5 @@
 """The addresses, TLS settings and tokens of a cluster, from options and the environment variables of Vault's CLI."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path

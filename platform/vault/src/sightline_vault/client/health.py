@@ -4,8 +4,6 @@ The status codes and their order: <https://developer.hashicorp.com/vault/api-doc
 Vault's `http/sys_health.go`. OpenBao has only 200, 429, 501 and 503.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Logs in with the service account token of a pod."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_vault.client.client import VaultClient

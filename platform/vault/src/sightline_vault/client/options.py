@@ -1,8 +1,7 @@
 """The command line options for the address, the TLS settings and the token of a cluster."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +14,6 @@ from sightline_vault.client.client import VaultClient
 from sightline_vault.client.connection import Secret, connection
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_vault.model import VaultClusterSpec
 
 _FILE = click.Path(dir_okay=False, path_type=Path)

@@ -3,8 +3,6 @@
 <https://developer.hashicorp.com/vault/api-docs/system/seal-status>
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_core.errors import SightlineError

@@ -1,21 +1,17 @@
 """Sends one request to one server, without redirects or proxies, and always with TLS verification."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import quote, urlencode
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, Tls
+from sightline_core.http_client import HttpClient, Response, Tls
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.http_client import Response
     from sightline_vault.client.connection import Connection, Secret
 
 

@@ -1,21 +1,18 @@
 """Options that several commands share, and the reading of their spec."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, secret_file
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
     from sightline_core.console import Console
-    from sightline_core.diagnostics import Diagnostic
     from sightline_vault.configuration.plan_request import PlanRequest
     from sightline_vault.model import VaultClusterSpec
 

@@ -3,8 +3,6 @@
 To complete an interrupted run, run it again.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

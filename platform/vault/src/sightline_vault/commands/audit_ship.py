@@ -4,8 +4,7 @@ FILE is the log of a file audit device. Names from SPEC stay readable; other val
 so a restart loses no event and repeats at most one batch.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands._options import load_spec, spec_argument, statsd_option
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_vault.audit_bucket import S3Location
     from sightline_vault.observability.audit.shipper import Shipper, Sink
 

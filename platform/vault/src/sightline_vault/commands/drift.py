@@ -3,8 +3,6 @@
 Exit code 1 if there is drift, or if the token cannot read a part of an existing Vault.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -4,8 +4,6 @@ It only reads, and reads no secrets. Objects that a spec cannot express are list
 them alone. Exit code 1 if the token could not read everything; the spec is still written.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,7 @@
 Recovery keys are encrypted for its operators. The root token is revoked at the end.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -13,13 +12,11 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_vault.client import VaultClient
 from sightline_vault.client.options import client_options
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_core.plan.apply import Outcome
-    from sightline_vault.client import VaultClient
     from sightline_vault.model import VaultClusterSpec
     from sightline_vault.seal.init_record import Record
 

@@ -1,7 +1,5 @@
 """Monitor the KMS key of a cluster's seal."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

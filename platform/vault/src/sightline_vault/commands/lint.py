@@ -4,8 +4,6 @@ Reads its spec, the folder of `sightline vault render`, or the rendered manifest
 Exit code 1 if there are errors.
 """
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.console import Console

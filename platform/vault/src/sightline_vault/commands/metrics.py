@@ -4,8 +4,7 @@ The chart runs it beside each server. Metrics require a token with the policy `m
 VAULT_TOKEN. Only the leader has them, and only it gets the token.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -16,8 +15,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands._options import load_spec, spec_argument
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
     from sightline_vault.model import Naming
 
 _FILE = click.Path(dir_okay=False, path_type=Path)

@@ -3,8 +3,6 @@
 Exit code 1 if there are changes or errors.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

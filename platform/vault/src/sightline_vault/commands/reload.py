@@ -3,8 +3,6 @@
 Sends SIGHUP once the new certificate is valid.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """Render Helm values, server configuration and manifests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

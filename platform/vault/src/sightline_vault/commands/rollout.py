@@ -5,8 +5,6 @@ cluster healthy or, without a token, once every server is unsealed. Outside of t
 port-forward to the leader's Service, as the leader is restarted last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

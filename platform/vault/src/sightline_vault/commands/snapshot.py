@@ -1,7 +1,5 @@
 """Take, verify, list and restore snapshots."""
 
-from __future__ import annotations
-
 import click
 
 from sightline_core.command_files import FileCommands

@@ -4,8 +4,6 @@ One address is enough, such as a port-forward: with a token, the leader reports 
 sealed, unhealthy or does not answer, or if there is no leader.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,12 +14,12 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
+from sightline_vault.client import VaultClient
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._options import json_option, load_spec
 from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
-    from sightline_vault.client import VaultClient
     from sightline_vault.client.autopilot import State
     from sightline_vault.client.health import Health
 

@@ -5,8 +5,6 @@ For a login, give --cluster, --role and --jwt (or --namespace, --service-account
 1 with a reason, 3 without one; the missing evidence is named then.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -15,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes, read_text
@@ -23,7 +22,6 @@ from sightline_vault.client.options import client_options
 from sightline_vault.commands._options import json_option, load_spec_with_findings
 
 if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
     from sightline_vault.auth.evidence import Evidence
     from sightline_vault.auth.evidence_collector import Question
     from sightline_vault.model import VaultClusterSpec

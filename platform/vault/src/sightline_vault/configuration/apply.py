@@ -1,20 +1,17 @@
 """Applies a plan, one request at a time. After an interruption, the next plan has the remaining changes."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.plan.apply import Outcome, apply_levels
 from sightline_core.plan.changes import Action, Plan
+from sightline_vault.client import VaultClient
 from sightline_vault.client.transport import VaultError
+from sightline_vault.configuration.provider_base import Step
 from sightline_vault.configuration.providers import PROVIDERS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_vault.client import VaultClient
     from sightline_vault.configuration.plan import Change
-    from sightline_vault.configuration.provider_base import Step
 
 
 def steps(change: Change) -> Iterator[Step]:

@@ -6,8 +6,6 @@ Vault does not record who wrote an object, so a derived one is recognised by its
 what it derives, the earlier form must still be recognised here, or upgrades are refused.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

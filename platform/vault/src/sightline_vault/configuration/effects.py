@@ -3,8 +3,6 @@
 Other changes are harmless. Shorter TTLs are among them: Vault caps a token or a certificate, and does not refuse it.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections import ChainMap, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

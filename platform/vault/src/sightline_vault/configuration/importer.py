@@ -4,8 +4,6 @@ The spec is read back and planned. An entry that is invalid or would change its 
 kept by its fingerprint instead. So the plan of the result is empty, whatever the server's version returns.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Mapping
 from dataclasses import dataclass, fields

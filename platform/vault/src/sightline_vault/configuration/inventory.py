@@ -3,8 +3,6 @@
 Only the paths in these tables are read. None of them returns a secret or creates a credential.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Mapping
 from typing import Any

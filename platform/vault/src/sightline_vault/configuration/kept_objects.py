@@ -1,7 +1,5 @@
 """Protects what the section `existing` lists from `apply`, and finds its changes for `drift`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.diagnostics import Diagnostic

@@ -1,7 +1,5 @@
 """Creates a plan: the ordered list of changes that `apply` would make."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any

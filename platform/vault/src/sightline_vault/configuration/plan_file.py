@@ -3,9 +3,8 @@
 The file contains no object bodies, and so no secrets.
 """
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -17,8 +16,6 @@ from sightline_core.plan.plan_file import find_outdated, parse
 from sightline_core.typed_values import mapping, pick_list
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_vault.configuration.plan import Change
 
 STALE = Code(

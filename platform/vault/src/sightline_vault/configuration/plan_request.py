@@ -1,7 +1,5 @@
 """The inputs of a plan: the spec, the tokens of the token reviewers, and the permitted deletions."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Converts policies between the spec (capabilities by path) and Vault's policy language."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The base class of providers, the objects that they manage, and the comparison of their fields."""
 
-from __future__ import annotations
-
 import json
 import sys
 from abc import ABC, abstractmethod
@@ -10,6 +8,7 @@ from dataclasses import dataclass, field
 from difflib import unified_diff
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
+from sightline_core.diagnostics import Span
 from sightline_core.durations import VAULT, seconds_or_text
 from sightline_core.outputs.log import visible
 from sightline_core.plan import changes
@@ -19,7 +18,6 @@ from sightline_vault.client.connection import Secret
 from sightline_vault.client.transport import VaultError
 
 if TYPE_CHECKING:
-    from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located, Path
     from sightline_vault.model.cluster import VaultClusterSpec
 

@@ -3,8 +3,6 @@
 They are found by recording the requests of all providers for a cluster in which every object exists.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

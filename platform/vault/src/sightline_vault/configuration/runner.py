@@ -1,10 +1,11 @@
 """Runs the commands `plan`, `apply` and `drift`, and returns their exit codes."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.json_output import dumps, envelope
@@ -17,6 +18,7 @@ from sightline_core.plan.plan_file import save
 from sightline_core.plan.printer import print_plan
 from sightline_core.progress import progress_line
 from sightline_core.quantities import count_of
+from sightline_vault.client import VaultClient
 from sightline_vault.client.options import open_client, require_root_namespace
 from sightline_vault.client.seal_status import require_raft
 from sightline_vault.configuration.apply import apply
@@ -27,16 +29,11 @@ from sightline_vault.configuration.unmanaged_access import NOT_CHECKED
 from sightline_vault.model.partial_spec import default_addresses
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_core.console import Console
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.errors import SightlineError
-    from sightline_vault.client import VaultClient
     from sightline_vault.configuration.plan import Change
     from sightline_vault.configuration.plan_request import PlanRequest
 
-    Flags = Mapping[str, Any]
+type Flags = Mapping[str, Any]
 
 
 def run_plan(request: PlanRequest, flags: Flags, console: Console, out: Path | None, *, as_json: bool) -> int:

@@ -1,7 +1,5 @@
 """Converts the objects of a Vault to entries of a spec. `importer` drops those that are not exact."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

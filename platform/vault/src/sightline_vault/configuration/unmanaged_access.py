@@ -3,10 +3,9 @@
 Only `drift` reports these. They have no provider, so `apply` neither changes nor prunes them.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
@@ -14,11 +13,7 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.provider_base import CachedReader, Change, VaultField, differences
 from sightline_vault.configuration.providers.system import parse_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.model.cluster import VaultClusterSpec
+from sightline_vault.model.cluster import VaultClusterSpec
 
 NOT_CHECKED = Code(
     "VLT208",

@@ -4,24 +4,21 @@ The points are from Vault's production hardening guide, network port reference a
 architecture: https://developer.hashicorp.com/vault/docs/concepts/production-hardening.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from sightline_aws.simulation import statements, texts
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.lookup_indexes import SpanIndex
+from sightline_core.yaml_document import Located
 from sightline_kube.suppressions import PREFIX
 from sightline_vault.lint.server_finder import Server, commands
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from sightline_core.codes import Code
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
     from sightline_vault.lint.lint_input import LintInput
 
 

@@ -1,7 +1,5 @@
 """Reads server configurations in HCL or JSON, from one or several files, with positions in the manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import PurePath

@@ -1,7 +1,5 @@
 """Sorts the input files by type: specs, rendered folders, AWS resources and policies, configurations and manifests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field

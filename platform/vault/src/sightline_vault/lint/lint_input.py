@@ -1,23 +1,20 @@
 """The input of the rules: manifests, servers, configurations, AWS resources and specs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding
+from sightline_core.yaml_document import Located
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_aws.needs import AwsNeeds
-    from sightline_core.diagnostics import Span
-    from sightline_core.yaml_document import Located
     from sightline_kube.manifests import Bundle, Manifest
     from sightline_vault.lint.config_reader import Block, Configuration, Part
     from sightline_vault.lint.server_finder import Server
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 
 class Accepted(Finding):

@@ -3,8 +3,7 @@
 The chart's values have a copy of the spec, so a folder can be checked without its source.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from itertools import zip_longest
 from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
@@ -19,8 +18,6 @@ from sightline_vault.render.output_files import render_all
 from sightline_vault.render.yaml_format import plain
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_vault.lint.lint_input import Model
 
 CHANGED = Code(

@@ -1,7 +1,5 @@
 """Runs all rules, and returns their findings and the score."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the Vault and OpenBao servers in manifests, with their configuration, volumes, commands and Services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

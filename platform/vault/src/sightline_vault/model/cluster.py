@@ -4,8 +4,6 @@ Durations are strings in the format of Vault (`15m`, `720h`). Derived values, su
 `derived_names`. `settings` are further fields of Vault's API, only for an existing Vault.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal

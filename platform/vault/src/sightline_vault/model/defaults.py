@@ -3,8 +3,6 @@
 What the spec declares under the same name is never changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any

@@ -3,16 +3,13 @@
 The chart, the certificates, the network policies and the monitors all use these, so they always match.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_aws.names import bucket_key
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_vault.model.cluster import VaultClusterSpec
 
 API_PORT = 8200

@@ -1,7 +1,5 @@
 """The ports and networks behind the addresses in a spec. Network policies cannot name hosts."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The result has the same form as JSON configurations: `listener "tcp" {…}` is `
 Interpolations are plain strings, as in Vault.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,8 +1,7 @@
 """Checks names that Kubernetes, AWS or Datadog would refuse or change, so that no rendered file has one."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -10,8 +9,6 @@ from sightline_core.diagnostics import Severity
 from sightline_datadog.names import normalize_tag
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.yaml_document import Path
     from sightline_vault.model.cluster import VaultClusterSpec
 

@@ -1,8 +1,7 @@
 """Checks the lists of a spec: duplicates, references to unknown objects, and roles or policies that allow too much."""
 
-from __future__ import annotations
-
 import ipaddress
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -11,8 +10,6 @@ from sightline_vault.model.policy_paths import find_overlaps
 from sightline_vault.model.policy_rules import read_rules
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_vault.model.cluster import VaultClusterSpec
 
 RESERVED_SETTINGS = {

@@ -3,8 +3,6 @@
 A missing section is read as an empty one. Such a spec must not be rendered.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ Vault unites the rules for one path, and uses only the most specific path that m
 access away. <https://developer.hashicorp.com/vault/docs/concepts/policies#priority-matching>
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import zip_longest

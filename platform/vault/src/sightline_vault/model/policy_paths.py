@@ -3,13 +3,10 @@
 <https://developer.hashicorp.com/vault/docs/concepts/policies#policy-syntax>
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from sightline_vault.model.cluster import Policy
 
 

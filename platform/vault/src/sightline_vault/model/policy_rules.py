@@ -3,8 +3,6 @@
 Format: `parsePaths` in Vault's `vault/policy.go`.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 
@@ -28,7 +26,7 @@ def read_rules(text: str, *, constraints: bool = False) -> dict[str, tuple[str, 
                     rules[path] = (*rules.get(path, ()), *_list_capabilities(body))
                     if constraints:
                         rules[path] += tuple(f"{name}={body[name]}" for name in body.keys() - _NO_CONSTRAINTS)
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         return None
     return rules if set(document) <= {"name", "path"} else None
 

@@ -3,12 +3,9 @@
 Values are accepted in the forms in which AWS and registries print them: ARNs, `s3://` URLs, images with a tag.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path
-from typing import TypeVar
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
@@ -33,7 +30,6 @@ _NOT_DEPLOYED = Problem(
     "use `plan`, `apply`, `drift`, `snapshot take` or `snapshot restore`, or `status` without a spec",
 )
 
-_Image = TypeVar("_Image", Software, Helper)
 
 _ALIAS = re.compile(r"(?:arn:aws[a-z-]*:kms:(?P<region>[a-z0-9-]+):\d{12}:)?alias/(?P<name>.+)")
 KEY_ID = re.compile(r"arn:.*|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32}")
@@ -157,7 +153,7 @@ def _split_bucket(snapshots: Snapshots, refused: list[Problem]) -> Snapshots:
     return replace(snapshots, bucket=url["name"], prefix=prefix)
 
 
-def _split_image(image: _Image, field: str, refused: list[Problem]) -> _Image:
+def _split_image[Image: (Software, Helper)](image: Image, field: str, refused: list[Problem]) -> Image:
     parts = _IMAGE.fullmatch(image.image)
     if parts is None:
         return image

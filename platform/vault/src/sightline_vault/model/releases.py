@@ -4,8 +4,6 @@ Sources: <https://developer.hashicorp.com/vault/docs/updates/important-changes> 
 <https://openbao.org/community/deprecation>.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

@@ -1,9 +1,8 @@
 """Checks the values of a spec: an unsafe number of servers, open networks, invalid durations and so on."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -19,8 +18,6 @@ from sightline_vault.model.object_checks import find_object_problems
 from sightline_vault.model.releases import SUPPORTED_VAULT, find_unsupported, needs_ipc_lock
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.yaml_document import Path
     from sightline_vault.model.cluster import VaultClusterSpec
 

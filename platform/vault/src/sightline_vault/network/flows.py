@@ -1,7 +1,5 @@
 """Declares the allowed network flows of a cluster, in the format of `sightline kube flows --declared`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from ipaddress import ip_network
 from typing import Any

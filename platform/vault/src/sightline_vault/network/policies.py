@@ -4,8 +4,6 @@ The ports are those of the pods, not of the Services, as policies apply after th
 https://developer.hashicorp.com/vault/docs/deploy/reference/cluster-network-ports
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

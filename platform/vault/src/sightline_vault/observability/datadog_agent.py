@@ -7,8 +7,6 @@ https://docs.datadoghq.com/containers/kubernetes/integrations/ and
 https://github.com/DataDog/integrations-core/blob/master/vault/datadog_checks/vault/data/conf.yaml.example
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -3,8 +3,6 @@
 Those of the KMS probe are in `seal.probe`, and those of `audit-ship` in `audit.shipper`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -7,29 +7,26 @@ Only the leader has metrics for a token. A standby cannot check tokens, and redi
 be counted again: https://github.com/hashicorp/vault/issues/24401
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re
 import socket
 import ssl
 import time
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import Tls
+from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.client.client import expected
 from sightline_vault.client.health import Health, health
 from sightline_vault.client.kubernetes_login import login
 from sightline_vault.observability.metric_map import metrics
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from sightline_vault.client import Connection, Secret, VaultClient
     from sightline_vault.dogstatsd import Dogstatsd
 
 TIMEOUT_S = 5.0

@@ -1,7 +1,5 @@
 """The SLOs of Vault's API, in the native format of `sightline slo`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_vault.model.cluster import VaultClusterSpec

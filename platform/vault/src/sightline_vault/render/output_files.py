@@ -1,7 +1,5 @@
 """The files that `sightline vault render` writes. Each part returns the content of its files by relative path."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

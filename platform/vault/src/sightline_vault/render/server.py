@@ -7,8 +7,6 @@ Tests and drills use the same configuration with other addresses and files:
 `sightline_vault.testing.by_model(spec)` does this for several servers on one machine.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any

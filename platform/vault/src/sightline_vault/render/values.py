@@ -1,7 +1,5 @@
 """The values of the chart. They contain all names and settings, as the chart has no defaults."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from ipaddress import ip_network
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Formats values as readable YAML, with the same result in each run."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any

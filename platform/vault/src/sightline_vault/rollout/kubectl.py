@@ -1,7 +1,5 @@
 """Reads and deletes the pods of a cluster with kubectl, with the permissions of the user."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,6 @@
 """Runs a rollout until all servers have the new revision."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -9,8 +8,6 @@ from sightline_core.renamed_arguments import renamed_arguments
 from sightline_vault.rollout.steps import Done, Replace, next_step, order
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_vault.rollout.kubectl import Kubectl
 
 EVERY_S = 2.0

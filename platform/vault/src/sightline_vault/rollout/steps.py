@@ -1,7 +1,5 @@
 """Decides which server is restarted next."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_core.renamed_arguments import renamed_arguments

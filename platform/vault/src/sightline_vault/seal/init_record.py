@@ -4,8 +4,6 @@
  "shares": [{"operator", "fingerprint", "message"}…], "root": {"accessor", "state"} | {"operator", "message"}}
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping

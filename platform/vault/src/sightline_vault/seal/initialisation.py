@@ -10,10 +10,10 @@ The state after the process is killed:
   revoke it with a new root token, generated with the recovery keys.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
@@ -23,9 +23,6 @@ from sightline_vault.client.connection import Secret
 from sightline_vault.seal.init_record import ASKED, DONE, INITIALISED, Record, Share, write
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
-
     from sightline_vault.seal.operator_keys import Key
 
 INIT_S = 120.0

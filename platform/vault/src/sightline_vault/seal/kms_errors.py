@@ -4,8 +4,6 @@ The error codes of Encrypt and Decrypt: <https://docs.aws.amazon.com/kms/latest/
 and <https://docs.aws.amazon.com/kms/latest/APIReference/CommonErrors.html>.
 """
 
-from __future__ import annotations
-
 import enum
 from typing import Any
 

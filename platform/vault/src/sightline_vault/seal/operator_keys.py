@@ -4,10 +4,9 @@ Vault takes the binary form in base64 (<https://developer.hashicorp.com/vault/do
 not check whether a key is expired or revoked.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -18,8 +17,6 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
     from sightline_core.yaml_document import Located
     from sightline_vault.model.cluster import Operator
 

@@ -4,21 +4,18 @@ Vault checks its seal only every 10 minutes, and `sys/health` returns 200 meanwh
 (<https://github.com/hashicorp/vault/blob/v1.21.0/vault/seal_autoseal.go>). A server that restarts would stay sealed.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import secrets
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from sightline_vault.seal.kms_errors import Failure, classify, describe
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
     from sightline_vault.dogstatsd import Dogstatsd
 
 OK = "vault.kms.probe.ok"

@@ -1,7 +1,5 @@
 """Sends SIGHUP to the server in a pod with a shared process namespace."""
 
-from __future__ import annotations
-
 import os
 import signal
 from pathlib import Path

@@ -5,8 +5,6 @@ and ignores all data after the first block of zeros. Formats: <https://www.rfc-e
 <https://pubs.opengroup.org/onlinepubs/9699919799/utilities/pax.html>.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ Snapshots are stored with SHA-256 checksums, KMS encryption and object lock, and
 <https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html>.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 import hashlib

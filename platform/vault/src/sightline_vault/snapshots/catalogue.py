@@ -3,11 +3,10 @@
 A snapshot is written, and read back to verify it, before its manifest. So one without a manifest is incomplete.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import io
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
@@ -22,8 +21,6 @@ from sightline_vault.snapshots.store import LockedError, ObjectExistsError, Stor
 from sightline_vault.snapshots.verification import check
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
     from sightline_signing.signer import Verifier
 
 NEWEST = "newest"

@@ -4,8 +4,6 @@ A standby never forwards these requests, but redirects them (`alwaysRedirectPath
 load balancer is asked again until it chooses the leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import BinaryIO

@@ -3,31 +3,28 @@
 Requires credentials of KMS and S3 only: see `recovery_key`.
 """
 
-from __future__ import annotations
-
+import datetime as dt
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
+from sightline_vault.client import VaultClient
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.snapshots import raft_archive
 from sightline_vault.snapshots.errors import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
+from sightline_vault.snapshots.manifest import Manifest
 from sightline_vault.snapshots.recovery_key import RecoveryKey
+from sightline_vault.snapshots.sealed_data import Kms
 from sightline_vault.snapshots.take import hash_canary, open_unnamed_file
 from sightline_vault.snapshots.temporary_server import adapt_spec, run_temporary_server
 from sightline_vault.snapshots.verification import check_reading
 
 if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.client import VaultClient
-    from sightline_vault.model import VaultClusterSpec
     from sightline_vault.snapshots.catalogue import Entry
-    from sightline_vault.snapshots.manifest import Manifest
-    from sightline_vault.snapshots.sealed_data import Kms
     from sightline_vault.snapshots.store import Store
 
 

@@ -1,7 +1,5 @@
 """The findings about snapshots, and the exception that is raised for them within this package."""
 
-from __future__ import annotations
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 

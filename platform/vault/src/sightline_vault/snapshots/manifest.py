@@ -4,9 +4,8 @@ The subject of the statement is the SHA-256 of the file, so a manifest is valid 
 covers the whole file: gzip has none for its header.
 """
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, fields
 from typing import TYPE_CHECKING, Any
 
@@ -14,8 +13,6 @@ from sightline_signing import dsse, intoto
 from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_signing.signer import Signer, Verifier
 
 PREDICATE = "https://sightline.dev/vault-snapshot/v1"

@@ -3,8 +3,6 @@
 Format: `archive.go` of <https://github.com/hashicorp/raft-snapshot>. OpenBao has a copy of it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

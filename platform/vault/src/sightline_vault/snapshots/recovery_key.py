@@ -5,8 +5,6 @@ only (Vault's `seal_util.go`, `SealWrapRecoveryKey`), and `sys/generate-root` ac
 protobuf messages `StorageEntry` (1 key, 2 value) with a length prefix (`physical/raft/fsm.go`, `writeTo`).
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 

@@ -3,9 +3,8 @@
 A monitor for missing data finds a job that never runs.
 """
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing import intoto
@@ -20,8 +19,6 @@ from sightline_vault.observability.metric_map import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_signing.signer import Signer
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.snapshots.drill import DrillResult

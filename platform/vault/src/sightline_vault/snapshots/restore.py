@@ -4,20 +4,17 @@ Vault also accepts the snapshot of another cluster if both have the same KMS key
 and the snapshot is verified before.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, BinaryIO
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget, find_leader, find_leader_at
 from sightline_vault.snapshots.errors import OTHER_CLUSTER, finding
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_vault.snapshots.manifest import Manifest
 
 

@@ -5,8 +5,6 @@ Format: `github.com.hashicorp.go.kms.wrapping.v2.types.proto` of <https://github
 the same. Protobuf's wire format: <https://protobuf.dev/programming-guides/encoding>.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Protocol

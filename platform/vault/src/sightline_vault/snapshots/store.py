@@ -1,7 +1,5 @@
 """The interface of an object store for snapshots."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator
 from dataclasses import dataclass

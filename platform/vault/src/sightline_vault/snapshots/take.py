@@ -5,8 +5,6 @@ If the server loses leadership meanwhile, its snapshot may be truncated, have no
 server was not the leader all the time.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import hashlib
 import os

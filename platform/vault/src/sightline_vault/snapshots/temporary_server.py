@@ -5,8 +5,6 @@ its pod may only connect to S3, KMS and DNS (`sightline_vault.network`): a resto
 would delete credentials in real databases.
 """
 
-from __future__ import annotations
-
 import ctypes
 import datetime as dt
 import ipaddress
@@ -22,7 +20,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import BinaryIO, TypeVar
+from typing import BinaryIO
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -40,7 +38,6 @@ from sightline_vault.render.server import Place, Places, text
 from sightline_vault.snapshots import recovery_key
 from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget
 
-T = TypeVar("T")
 START_S = 60.0
 PAUSE_S = 0.1
 _LOG_LINES = 12
@@ -203,7 +200,7 @@ def _initialise(server: TemporaryServer) -> None:
     server.own_id = _wait_until(find_leader, START_S, server, "become the leader").cluster_id
 
 
-def _wait_until(check: Callable[[], T | None], within_s: float, server: TemporaryServer, what: str) -> T:
+def _wait_until[T](check: Callable[[], T | None], within_s: float, server: TemporaryServer, what: str) -> T:
     end = time.monotonic() + within_s
     while server.process.poll() is None and time.monotonic() < end:
         with suppress(SightlineError):

@@ -1,7 +1,5 @@
 """Checks a snapshot without Vault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`--backend datadog`: SLOs, corrections, monitors and metric configurations in the format of Datadog's API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, assert_never

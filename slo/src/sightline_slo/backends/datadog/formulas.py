@@ -4,16 +4,13 @@ In every recorded SLO, the arithmetic is in the formulas. Datadog replaces their
 so that it would count `total - bad` with the query `a + b` as `total - a + b`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_datadog.query import canonical, parse_metric_query, tree
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_slo.model import Events, Query
 
 

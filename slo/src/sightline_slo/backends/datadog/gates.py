@@ -4,8 +4,6 @@ Each service has one gate per environment, with one rule per SLO. The rule lists
 a search by tags would also find the parts of composite monitors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

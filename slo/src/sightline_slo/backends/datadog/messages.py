@@ -1,7 +1,5 @@
 """The texts of a monitor: its name, its message and its tags."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

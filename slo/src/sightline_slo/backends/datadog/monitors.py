@@ -7,8 +7,6 @@ With `combine`, one more composite monitor pages for all paging windows. Their o
 and `status` read them, because a composite monitor keeps its last state when they have no data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

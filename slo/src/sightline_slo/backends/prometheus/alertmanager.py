@@ -4,8 +4,6 @@ Each SLO has its own routes. Their matchers are part of the key by which a pager
 change when another SLO is added. See https://prometheus.io/docs/alerting/latest/configuration/.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from sightline_core.yaml_writer import format_list

@@ -1,7 +1,5 @@
 """The PromQL of recording rules. Without traffic, expressions return no result instead of NaN."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -3,8 +3,6 @@
 The YAML is written directly, which is some twenty times as fast as a YAML library.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 

@@ -3,8 +3,6 @@
 `make update` builds `grafana.json` from `tests/project/prometheus/dashboard.py`, so that users need not install an SDK.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from importlib.resources import files
 

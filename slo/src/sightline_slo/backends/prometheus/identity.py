@@ -4,8 +4,6 @@
 The environment has a label of our own, because a rule's `env` would replace a server's external label of that name.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_slo.backends.prometheus.label_conflicts import PREFIX, find_overwritten

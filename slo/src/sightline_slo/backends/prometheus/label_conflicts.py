@@ -5,8 +5,6 @@ A rule's label overwrites that of the series. If the series only differ in this 
 as `exported_NAME`: https://prometheus.io/docs/prometheus/latest/configuration/configuration/#scrape_config.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 

@@ -7,11 +7,10 @@ Occurrences at regular intervals are combined into ranges. A daily rule in a zon
 range per half-year, a monthly rule has one per occurrence.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import itertools
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import TYPE_CHECKING
@@ -20,7 +19,6 @@ from sightline_core.outputs.times import format_date
 
 if TYPE_CHECKING:
     import zoneinfo
-    from collections.abc import Sequence
 
     from sightline_slo.model import Maintenance
 

@@ -4,8 +4,6 @@ Each SLO has three groups: its measurements, its metadata with the error budget,
 has its own alert, whose labels name the windows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

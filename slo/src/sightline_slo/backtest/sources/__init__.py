@@ -1,9 +1,8 @@
 """Sources of historical data: files, Prometheus, Datadog and the local backend."""
 
-from __future__ import annotations
-
 import hashlib
 import os
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol, runtime_checkable
 from urllib.parse import urlsplit
@@ -11,8 +10,6 @@ from urllib.parse import urlsplit
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_core.project.model import Environment
     from sightline_slo.evaluate.history import History
     from sightline_slo.model import Slo

@@ -1,7 +1,5 @@
 """Histories from a CSV file with the columns `time`, `total`, `bad` or `good` and, for several SLOs, `slo`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import chain, islice

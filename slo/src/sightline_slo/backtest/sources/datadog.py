@@ -5,15 +5,16 @@ single day. Each request covers a span for which Datadog still returns one point
 such requests per hour, so responses are cached on disk, and requests wait before the rate limit is reached.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import time
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.atomic_files import write_text
 from sightline_core.errors import SightlineError
@@ -26,11 +27,6 @@ from sightline_slo.model import Backend, Events, Query, Slo
 from sightline_slo.stopped_terms import find_stopped_terms
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from numpy.typing import NDArray
-
     from sightline_datadog.transport import Answer, Transport
 
 SPAN_S = 15 * 3600
@@ -128,7 +124,7 @@ class Datadog:
             try:
                 points = json.loads(cached.read_text(encoding="utf-8"))
                 return [(int(second), float(value)) for second, value in points]
-            except (ValueError, TypeError):
+            except ValueError, TypeError:
                 pass  # invalid files are requested again
         (result,) = read_series(self, [text], begin, end)
         points = list(require_counts(result, f"get the history of {text}").items())
@@ -155,7 +151,7 @@ class Datadog:
         try:
             left = float(answer.headers["x-ratelimit-remaining"])
             reset = float(answer.headers["x-ratelimit-reset"])
-        except (KeyError, ValueError):
+        except KeyError, ValueError:
             return
         if left <= SPARE_REQUESTS:
             self.sleep(min(max(reset, 0.0), 3600.0))

@@ -1,7 +1,5 @@
 """Histories from a Parquet file with the same columns as a CSV file. DuckDB reads it in batches."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -5,30 +5,25 @@ One series has the label `count="total"`, another one `count="bad"` or `count="g
 key of an SLO. Each value is the number of events in the step before its time.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.lookup_indexes import TermIndex
+from sightline_core.project.model import PrometheusServer
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History, from_rows
 from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.status import prometheus_terms
 from sightline_slo.status.prometheus_api import PrometheusApi, require_complete
 from sightline_slo.status.prometheus_batches import ask, find_failure
-
-if TYPE_CHECKING:
-    from numpy.typing import NDArray
-
-    from sightline_core.project.model import PrometheusServer
-    from sightline_slo.stopped_terms import StoppedTerm
+from sightline_slo.stopped_terms import StoppedTerm
 
 MAX_POINTS = 10_000
 """Points per request; Prometheus allows at most 11,000 per series."""

@@ -1,24 +1,19 @@
 """Sorts the rows of a history file by SLO in one pass and in constant memory, whatever their order."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 import weakref
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_core.errors import SightlineError
 from sightline_slo.backtest.csv_reader import check_year
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import History, from_columns
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
-
-    from numpy.typing import NDArray
 
 BATCH_ROWS = 500_000
 """The number of rows that a reader keeps in memory."""

@@ -1,7 +1,5 @@
 """Parses Sloth's command line as kingpin does, with defaults from `SLOTH_*` variables and arguments from `@file`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,8 +1,7 @@
 """`generate`: writes the rules of a spec to a file or standard output, and those of a directory to a directory."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, TextIO
 
@@ -16,8 +15,6 @@ from sightline_slo.sloth.specs import paths
 from sightline_slo.sloth.specs.spec_files import Source, SpecsToCheck, is_directory, read_content
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_slo.sloth.command.flags import Values
 
 

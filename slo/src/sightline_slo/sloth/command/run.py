@@ -1,7 +1,5 @@
 """Runs Sloth's commands, with the same output and exit codes."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

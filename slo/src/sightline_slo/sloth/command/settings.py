@@ -1,8 +1,8 @@
 """Creates the objects that a command needs from the flags: filters, alert windows, plugins and the generator."""
 
-from __future__ import annotations
-
 import json
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -15,9 +15,6 @@ from sightline_slo.sloth.specs import paths, windows
 from sightline_slo.sloth.specs.loader import Loader
 
 if TYPE_CHECKING:
-    import re
-    from collections.abc import Mapping
-
     from sightline_slo.sloth.command.flags import Values
 
 DEFAULT_VERSION = "dev"

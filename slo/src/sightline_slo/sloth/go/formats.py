@@ -1,7 +1,5 @@
 """Formats numbers, strings and durations exactly as Go does in Sloth's rule files."""
 
-from __future__ import annotations
-
 import re
 import struct
 from functools import lru_cache

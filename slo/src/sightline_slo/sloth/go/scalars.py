@@ -1,7 +1,5 @@
 """Resolves unquoted YAML scalars as go-yaml v2 does."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from math import isinf

@@ -4,8 +4,6 @@ The rules are those of libyaml and go-yaml. Single words and simple literal bloc
 files, have a faster way.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from itertools import pairwise

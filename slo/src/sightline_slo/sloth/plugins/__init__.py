@@ -11,21 +11,16 @@ directories of `--plugins-path`:
   `transform(meta, results) -> list[dict]`, which returns manifests.
 """
 
-from __future__ import annotations
-
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cache
 from importlib import import_module
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.sloth.model import Process, SliPlugin, SlothError
+from sightline_slo.sloth.model import PluginUse, Process, SliPlugin, SlothError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
-
-    from sightline_slo.sloth.model import PluginUse
     from sightline_slo.sloth.plugins.discovery import PluginIndex
 
 

@@ -1,7 +1,5 @@
 """Sloth's contributed plugins: `sloth.dev/contrib/<function>/v1`."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sloth's default plugins."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_slo.sloth.model import Process, Request, Rules

@@ -1,7 +1,5 @@
 """Finds plugins in files. Python plugins are loaded; Go plugins are only listed, for error messages."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import re
@@ -105,7 +103,7 @@ def _read(
 def _list_go_plugin(file: Path, index: PluginIndex) -> None:
     try:
         text = read_bytes(file).decode()
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return
     for pattern, constant in ((_GO_SLI, "SLI_PLUGIN_ID"), (_GO_SLO, "PLUGIN_ID")):
         if (match := pattern.search(text)) is not None:

@@ -3,8 +3,6 @@
 They are used if the Go source is found in a plugin directory.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Validates SLOs with the same checks and messages as Sloth."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from functools import lru_cache

@@ -6,8 +6,6 @@ by encoding/json (`Config`). `Notes.needs_check` is set if Sightline's own reade
 need to read all specs.
 """
 
-from __future__ import annotations
-
 from typing import Any, Self
 
 from sightline_slo.sloth.go import formats

@@ -1,7 +1,5 @@
 """Reads the SLOs of Sloth's three spec formats, which are detected as in Sloth."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Finds specs and the paths of their rules, with Go's rules for paths and regular expressions."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

@@ -1,9 +1,8 @@
 """Reads the files of specs, splits them into documents, and collects the specs that need warnings."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -16,8 +15,6 @@ from sightline_slo.sloth.model import Slo, SlothCrashError, SlothError, Spec, Wi
 from sightline_slo.sloth.specs.loader import split
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_slo.sloth.command.settings import Settings
 
 
@@ -137,7 +134,7 @@ class Source:
             raise SlothError("yaml: invalid leading UTF-8 octet")
         try:
             spec = settings.loader.load(document)
-        except (SlothError, SlothCrashError):
+        except SlothError, SlothCrashError:
             # The strict reader reports the error with its location.
             self._to_check[self.path] = self.text
             raise

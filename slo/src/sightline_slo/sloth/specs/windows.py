@@ -1,7 +1,5 @@
 """Alert windows: Sloth's built-in tables, or a directory of `AlertWindows` that replaces them."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from typing import Any

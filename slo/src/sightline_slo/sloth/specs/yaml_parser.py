@@ -1,7 +1,5 @@
 """Parses YAML with libyaml, and resolves its values as go-yaml v2 does."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import yaml

@@ -1,20 +1,16 @@
 """Reads `alerting:`, `expect_traffic:` and `windows:` of `sightline/v1`."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_slo.delays import MAX_DELAY_S, choose_delay_s, find_own_delay_s
 from sightline_slo.model import Alert, AlertMonitor, Backend, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
 from sightline_slo.specs import codes
-from sightline_slo.windows import catalogues, window
+from sightline_slo.windows import Catalogue, catalogues, window
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.spec import Spec
     from sightline_slo.specs.native.spec import AlertingSpec, ExpectTrafficSpec, SloSpec, Windows, WindowSpec
-    from sightline_slo.windows import Catalogue
 
 
 def read_alerts(spec: Spec[Any], part: AlertingSpec) -> dict[Severity, Alert]:

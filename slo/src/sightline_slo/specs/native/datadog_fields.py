@@ -1,7 +1,5 @@
 """Reads the fields of `sightline/v1` that only shape Datadog's objects: timeframes, monitors and the service's tag."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING, Any
 

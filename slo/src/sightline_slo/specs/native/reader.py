@@ -1,7 +1,5 @@
 """Reads `version: sightline/v1`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import zoneinfo
 from collections.abc import Iterable
@@ -128,7 +126,7 @@ def read_maintenance(spec: ParsedSpec[Any], parts: Iterable[MaintenanceSpec]) ->
 def _read_window(spec: ParsedSpec[Any], part: MaintenanceSpec) -> Maintenance | None:
     try:
         zone = zoneinfo.ZoneInfo(part.timezone)
-    except (ValueError, OSError, zoneinfo.ZoneInfoNotFoundError):
+    except ValueError, OSError, zoneinfo.ZoneInfoNotFoundError:
         _report(spec, part, "timezone", f"unknown time zone `{part.timezone}`", "use a name such as Europe/Rome")
         return None
     try:

@@ -1,7 +1,6 @@
 """Reads `sli:` of `sightline/v1`."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
@@ -11,8 +10,6 @@ from sightline_slo.specs.native import telemetry
 from sightline_slo.specs.plugins import PluginError, make_query
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.spec import Spec
     from sightline_slo.specs import Context
     from sightline_slo.specs.native.spec import CountsSpec, PluginSpec, SliSpec, SloSpec, TimeSliceSpec

@@ -1,7 +1,5 @@
 """The fields of `version: sightline/v1`. The reader and the JSON Schema are both derived from these classes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal

@@ -1,8 +1,7 @@
 """Reads the SLIs with generated queries: `http`, `kpi`, `journey` (Sightline's metrics), `apm` and `otel`."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.suggestions import suggestion
@@ -16,8 +15,6 @@ from sightline_slo.telemetry.spellings import SPELLINGS
 from sightline_slo.telemetry.traces import Spans, build_resource_tag
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
     from sightline_core.spec import Spec
     from sightline_slo.specs.native.spec import ApmSpec, HttpSpec, JourneySpec, KpiSpec, MetricSpec, OtelSpec
 

@@ -1,7 +1,5 @@
 """Reads the alert policies of an OpenSLO document: each condition becomes a pair of windows."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Resolves references between OpenSLO documents, which may be in different files."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

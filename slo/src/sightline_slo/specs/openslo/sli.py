@@ -1,20 +1,17 @@
 """Reads the indicator of an OpenSLO document, depending on its budgeting method."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.spec import Spec
 from sightline_slo.model import Backend, Events, Query, Ratio, Sli, TimeSlice
 from sightline_slo.specs import codes
 from sightline_slo.specs.openslo.spec import OPERATORS, IndicatorSpec, MetricSpec, ObjectiveSpec, RatioSpec, SloObject
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.spec import Spec
     from sightline_slo.specs.openslo.references import Objects
 
-    Measured = tuple[str, Mapping[Backend, Sli]]
+type Measured = tuple[str, Mapping[Backend, Sli]]
 
 _TYPES = {"prometheus": Backend.PROMETHEUS, "datadog": Backend.DATADOG}
 _WINDOW = "{{.window}}"

@@ -1,7 +1,5 @@
 """The fields of each kind of OpenSLO v1. https://github.com/OpenSLO/OpenSLO#specification."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal

@@ -1,7 +1,5 @@
 """Reads `apiVersion: openslo/v1`."""
 
-from __future__ import annotations
-
 import re
 from typing import cast
 

@@ -1,7 +1,5 @@
 """Reads `apiVersion: openslo/v1alpha`, OpenSLO's first version, with the fields that Sloth supports."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from sightline_core.diagnostics import Diagnostic

@@ -3,15 +3,16 @@
 Unknown fields are errors here. `sightline_slo.sloth` reads the specs as Sloth does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec import Each, Named, Pattern, Range, read_spec, spec_class
+from sightline_core.spec import Spec as ParsedSpec
+from sightline_core.yaml_document import Located, Path
 from sightline_slo.files.kubernetes import MetadataSpec
-from sightline_slo.model import Alert, Backend, Events, KubernetesMeta, Places, Ratio, Severity, Slo, Spec
+from sightline_slo.model import Alert, Backend, Events, KubernetesMeta, Places, Ratio, Severity, Sli, Slo, Spec, Window
 from sightline_slo.sloth.go.formats import as_text
 from sightline_slo.specs import codes
 from sightline_slo.specs.common import locate_labels
@@ -20,10 +21,6 @@ from sightline_slo.specs.native.spec import CODES, PluginSpec, RawSpec
 from sightline_slo.windows import DATADOG, GOOGLE, catalogues
 
 if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as ParsedSpec
-    from sightline_core.yaml_document import Located, Path
-    from sightline_slo.model import Sli, Window
     from sightline_slo.specs import Context
 
 METRICSQL = "sloth.dev/contrib/validate_victoria_metrics/v1"

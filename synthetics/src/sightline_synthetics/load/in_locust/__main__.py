@@ -1,7 +1,5 @@
 """Runs locust with the plugin, as the child of `sightline load`."""
 
-from __future__ import annotations
-
 import logging
 import os
 import signal

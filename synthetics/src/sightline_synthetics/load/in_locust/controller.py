@@ -1,25 +1,19 @@
 """The master's part of a run: it gives each worker its share, adds up their reports, and notices lost ones."""
 
-from __future__ import annotations
-
 import secrets
 import time
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from locust.runners import STATE_MISSING, MasterRunner
+from locust.runners import STATE_MISSING, MasterRunner, Runner
 
 from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.in_locust import FINISH, SHARE, START
 from sightline_synthetics.load.launcher import describe_target
 from sightline_synthetics.load.measurements import SETUP, Tally
+from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure
-
-if TYPE_CHECKING:
-    from locust.runners import Runner
-
-    from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.slos import Objectives
 
 _SILENT_S = 15.0
 _LOCAL = "local"

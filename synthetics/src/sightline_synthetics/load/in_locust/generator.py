@@ -1,23 +1,22 @@
 """One process's part of a run: it starts the visits, measures them, reports to the controller, and ends them."""
 
-from __future__ import annotations
-
 import math
 import os
 import re
 import time
 from collections import deque
+from collections.abc import Iterator, MutableMapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from weakref import WeakKeyDictionary
 
 import gevent  # type: ignore[import-untyped] # ships no types
 from gevent.event import Event  # type: ignore[import-untyped] # as above
 from gevent.lock import Semaphore  # type: ignore[import-untyped] # as above
 from locust.exception import StopUser
-from locust.runners import STATE_RUNNING
+from locust.runners import STATE_RUNNING, Runner
 
 from sightline_synthetics.load.in_locust import REPORT
 from sightline_synthetics.load.measurements import ON_TIME_S, SETUP, WARM_UP, Tally
@@ -26,11 +25,6 @@ from sightline_synthetics.load.redirects import Redirect, is_allowed
 from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_telemetry import traffic_tokens
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, MutableMapping
-
-    from locust.runners import Runner
 
 WARM_UP_S = 5.0
 """The clock starts with the first task, so that logging in misses no visits; but it waits no longer than this."""

@@ -1,10 +1,10 @@
 """Chooses the users of a run by class and tag, and refuses a run that could not do what was asked."""
 
-from __future__ import annotations
-
 import sysconfig
 import traceback
+from collections.abc import Collection, Iterator
 from pathlib import Path
+from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
 from locust import FastHttpUser, HttpUser, User
@@ -14,9 +14,6 @@ from sightline_core.quantities import count_of
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-    from types import TracebackType
-
     from locust.env import Environment
 
     from sightline_synthetics.load.settings import LoadSettings

@@ -1,12 +1,11 @@
 """Shuts a locust process down: signals, the deadline, the report and the exit code."""
 
-from __future__ import annotations
-
 import math
 import os
 import signal
 import sys
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NoReturn
@@ -24,8 +23,6 @@ from sightline_synthetics.load.in_locust.generator import ON_STOP_S, Generator
 from sightline_synthetics.load.verdict import Run, evaluate
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from locust.env import Environment
 
     from sightline_synthetics.load.in_locust.controller import Controller

@@ -1,7 +1,5 @@
 """Checks of who can reach the repository and production through GitHub."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks of GitHub's scanners, and of the vulnerabilities that people report there."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

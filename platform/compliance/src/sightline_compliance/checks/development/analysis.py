@@ -1,7 +1,5 @@
 """Checks of the reports of security tools."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

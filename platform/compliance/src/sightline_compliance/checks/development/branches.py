@@ -1,7 +1,5 @@
 """Checks of the released branch on GitHub: what its rules demand, and what really happened."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import cache, partial
 from typing import Any

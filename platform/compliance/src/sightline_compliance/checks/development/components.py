@@ -1,7 +1,5 @@
 """Checks of the SBOMs: whether they identify all components, and under which licences."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
@@ -103,5 +101,5 @@ def _is_allowed(text: str, allowed: set[str], licensing: Licensing) -> bool:
 
     try:
         return text.lower() in allowed or (len(text) < 1000 and holds(licensing.parse(text, simple=True)))
-    except (ExpressionError, IndexError, TypeError, AssertionError, RecursionError):  # its parser raises all of these
+    except ExpressionError, IndexError, TypeError, AssertionError, RecursionError:  # its parser raises all of these
         return False

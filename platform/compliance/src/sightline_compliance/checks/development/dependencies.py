@@ -1,10 +1,10 @@
 """Checks of what a build takes from outside: packages and base images."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
+
+from packaging.version import Version
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development import dockerfiles
@@ -21,18 +21,12 @@ from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import count_days, read_text
 from sightline_compliance.collectors.development.install_commands import find_unpinned
 from sightline_compliance.collectors.development.lock_finder import find_locked, is_locked
+from sightline_compliance.collectors.development.locks import Package
 from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from packaging.version import Version
-
-    from sightline_compliance.collectors.development.locks import Package
 
 _DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.(docker|container)file")
 _NO_DOCKERFILE = (".dockerignore", ".md", ".rst", ".txt", ".go", ".py", ".js", ".ts", ".rb", ".java", ".json", ".yaml")

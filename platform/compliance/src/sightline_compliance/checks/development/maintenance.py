@@ -1,7 +1,5 @@
 """Checks of the files that arrange for updates of dependencies and for reports of vulnerabilities."""
 
-from __future__ import annotations
-
 import re
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
@@ -32,7 +30,7 @@ def check_updates(project: Project) -> Result:
     for name in filter(_RENOVATE.fullmatch, source.files):
         try:
             settings = json5.loads(read_text(project, source.locate(name)))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             settings = None
         if not isinstance(settings, dict):
             problems.append(f"{name}: is not an object in JSON or JSON5")

@@ -1,7 +1,5 @@
 """Checks of releases. Signatures and digests are verified here; no report of another run is trusted."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The check of OpenSSF Scorecard's results."""
 
-from __future__ import annotations
-
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude_by_control
 from sightline_compliance.collectors.development.binding import Origin, bind

@@ -1,7 +1,5 @@
 """Checks of the tracked files: no credentials, and an owner for each."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

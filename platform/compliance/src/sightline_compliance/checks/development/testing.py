@@ -1,7 +1,5 @@
 """Checks of test results: all tests, their coverage, and the named kinds of security test."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks of known vulnerabilities in components: found, assessed and fixed in time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks of the workflows of GitHub Actions, and of GitLab's pipelines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

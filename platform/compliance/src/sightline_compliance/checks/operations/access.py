@@ -1,7 +1,6 @@
 """Checks of who may do what in the clusters and their AWS accounts."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -13,14 +12,12 @@ from sightline_compliance.collectors.operations.clusters import (
     list_environments,
     report_findings,
 )
+from sightline_compliance.project.model import Project
 from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_compliance.project.model import Project
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Bundle
 

@@ -1,7 +1,5 @@
 """The check of what scanners found in the cloud accounts."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from sightline_compliance.checking import Result, check

@@ -1,7 +1,5 @@
 """Checks of how the clusters protect data and logs."""
 
-from __future__ import annotations
-
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments, report_findings

@@ -1,8 +1,7 @@
 """Checks of how software and its secrets reach the clusters."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -20,8 +19,6 @@ from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Bundle
 

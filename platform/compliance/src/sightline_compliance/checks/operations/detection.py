@@ -1,7 +1,5 @@
 """Checks that security events are recorded, noticed and triaged."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from contextlib import closing, suppress

@@ -1,10 +1,9 @@
 """Checks of the monitors in Datadog, whoever created them."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.binding import require_coverage
@@ -24,10 +23,7 @@ from sightline_core.outputs.times import format_time
 from sightline_core.quantities import count_of
 from sightline_core.spec import ParseError
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    Monitor = Mapping[str, Any]
+type Monitor = Mapping[str, Any]
 
 _PAGE_IN_URL = re.compile(r"https?://[^\s)>\]#?]+")
 

@@ -1,7 +1,6 @@
 """Checks of what can connect to what."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -11,12 +10,10 @@ from sightline_compliance.collectors.operations.clusters import (
     list_environments,
     report_findings,
 )
+from sightline_compliance.project.model import Project
 from sightline_core.typed_values import pick, pick_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_compliance.project.model import Project
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_kube.manifests import Bundle
 

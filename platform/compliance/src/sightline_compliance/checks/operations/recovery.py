@@ -1,7 +1,5 @@
 """Checks that Vault's snapshots are taken and can be restored, by what its jobs have signed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
@@ -71,7 +69,7 @@ def check_drills(project: Project) -> Result:
             reports.append((began, report["snapshot"]["cluster_name"], report))
         except dsse.VerificationError as error:
             problems.append(f"{where}: untrusted report: {error.message}")
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             problems.append(f"{where}: incomplete report")
     if not reports:
         return Result("no valid report", problems)

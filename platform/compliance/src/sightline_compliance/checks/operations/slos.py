@@ -1,7 +1,5 @@
 """Checks of service level objectives."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import lru_cache
 

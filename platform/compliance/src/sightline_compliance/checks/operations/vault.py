@@ -1,7 +1,5 @@
 """Checks of Vault's configuration, and of the running cluster against it."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,6 @@
 """Checks of how pods and nodes are configured."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -17,14 +16,12 @@ from sightline_compliance.collectors.operations.clusters import (
 )
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import Project, require
+from sightline_compliance.project.operations_spec import Service
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_core.spec import Codes, read_spec_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_compliance.project.operations_spec import Service
     from sightline_eks.model.versions import Versions
     from sightline_kube.manifests import Manifest
     from sightline_kube.pods import PodTemplate

@@ -1,7 +1,5 @@
 """Turns problems into a result, apart from those that the project has accepted."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Sequence

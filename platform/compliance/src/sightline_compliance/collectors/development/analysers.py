@@ -1,7 +1,5 @@
 """Decides which tools count as static analysis of the program's code."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 

@@ -3,8 +3,6 @@
 A report that contradicts the rule fails its check. One that does not show enough passes, but is only declared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """What protects a branch on GitHub: its classic protection, and each active ruleset."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any

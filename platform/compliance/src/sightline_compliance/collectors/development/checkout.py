@@ -1,7 +1,5 @@
 """The files and the commit of the source code."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from dataclasses import dataclass

@@ -1,9 +1,7 @@
 """Finds how each recent commit reached a branch on GitHub: by a pull request, or directly."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -14,8 +12,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
-    from datetime import datetime
-
     from sightline_compliance.collectors.development.github import Repository
 
 

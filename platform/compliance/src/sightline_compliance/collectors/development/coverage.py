@@ -1,8 +1,7 @@
 """Reads which lines tests ran: Cobertura, JaCoCo, LCOV and Go's profiles. Stated totals are not used."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
@@ -11,7 +10,6 @@ from sightline_compliance.collectors.development.input_files import decode, pars
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from xml.etree.ElementTree import Element
 
     from sightline_compliance.project.model import Project

@@ -1,7 +1,5 @@
 """Reads the images and the commands of a Dockerfile, as https://docs.docker.com/reference/dockerfile/ defines them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex
@@ -59,7 +57,7 @@ def list_instructions(text: str) -> Iterator[Instruction]:
 def _read_words(words: list[str]) -> tuple[str, ...]:
     try:
         listed = json.loads(" ".join(words))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return tuple(words)
     return tuple(shlex.quote(str(word)) for word in listed) if isinstance(listed, list) else tuple(words)
 

@@ -1,7 +1,5 @@
 """Reads a repository through GitHub's REST API, or from saved responses."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

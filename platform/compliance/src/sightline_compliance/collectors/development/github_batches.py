@@ -1,7 +1,5 @@
 """Asks GitHub's GraphQL API about many changes at once, and returns what its REST API says about each."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -68,7 +66,7 @@ def ask_in_batches(
         query = f"{{repository(owner: {owner}, name: {name}) {{{fields}}}}}"
         try:
             answer = client.send("POST", "/graphql", {"query": query}).json()
-        except (SightlineError, ValueError, RecursionError):
+        except SightlineError, ValueError, RecursionError:
             return
         if pick(answer, "errors") or not pick(answer, "data"):
             return

@@ -1,7 +1,5 @@
 """Reads what a pipeline of GitLab runs: `.gitlab-ci.yml`, and the files of the repository that it includes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

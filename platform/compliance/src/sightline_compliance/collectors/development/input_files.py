@@ -1,10 +1,9 @@
 """Finds and reads the files that `development:` names, and records them as inputs."""
 
-from __future__ import annotations
-
 import glob
 import json
 import os
+from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,7 +15,6 @@ from sightline_core.yaml_document import Located, load_all
 from sightline_signing.unverified_json import parse_json
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
     from xml.etree.ElementTree import Element
 
     from sightline_compliance.project.model import Project
@@ -114,7 +112,7 @@ def parse_epoch(number: Any) -> datetime | None:
     """Return a time since 1970, which some tools write in seconds and others in milliseconds; None for all else."""
     try:
         return datetime.fromtimestamp(number / 1000 if number > 1e11 else number, UTC) if number else None
-    except (TypeError, ValueError, OverflowError, OSError):
+    except TypeError, ValueError, OverflowError, OSError:
         return None
 
 

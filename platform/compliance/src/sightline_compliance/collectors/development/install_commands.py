@@ -1,7 +1,5 @@
 """Finds the commands of a shell script that run code from the network without a hash, much as Scorecard does."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from posixpath import basename

@@ -1,9 +1,8 @@
 """Reads test reports in JUnit's XML."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
+from datetime import datetime
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal
 
@@ -16,7 +15,6 @@ from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from datetime import datetime
     from xml.etree.ElementTree import Element
 
 

@@ -1,7 +1,5 @@
 """Finds the lock files of the source code, and compares the manifests with them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,10 +1,8 @@
 """Reads the packages in the lock files of Python, JavaScript, Go, Rust, Ruby, PHP and .NET."""
 
-from __future__ import annotations
-
 import re
 import tomllib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
@@ -18,8 +16,6 @@ from sightline_signing.sbom.locks import read_lock
 from sightline_signing.unverified_json import parse_json
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_compliance.project.model import Project
 
 _PINNED = re.compile(r"sha(?:256|384|512)\W{1,4}[\w+/]{40}|(?<![0-9a-f])[0-9a-f]{40}(?![0-9a-f])|sha1-[\w+/]{27}=")

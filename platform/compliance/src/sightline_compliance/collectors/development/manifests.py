@@ -1,7 +1,5 @@
 """Reads which third-party packages a manifest asks for."""
 
-from __future__ import annotations
-
 import ast
 import configparser
 import json
@@ -44,7 +42,7 @@ def parse_manifest(kind: str, file: str, text: str) -> Manifest | None:
         if file.endswith(".json"):
             return _read_json(json.loads(text))
         return (_read_cargo if kind == "cargo" else _read_python)(tomllib.loads(text))
-    except (ValueError, TypeError, LookupError, AttributeError, SyntaxError, RecursionError, configparser.Error):
+    except ValueError, TypeError, LookupError, AttributeError, SyntaxError, RecursionError, configparser.Error:
         return None
 
 

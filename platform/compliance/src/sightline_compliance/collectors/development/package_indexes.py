@@ -1,12 +1,12 @@
 """Asks package indexes when versions were released: Python's simple API (PEP 691 and 700) and npm's registry."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass
+from datetime import datetime
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -21,9 +21,6 @@ from sightline_core.parallel import ordered
 from sightline_core.typed_values import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from datetime import datetime
-
     from sightline_compliance.project.model import Project
 
 _ACCEPT = {"pypi": "application/vnd.pypi.simple.v1+json", "npm": "application/json"}
@@ -44,7 +41,7 @@ def parse_version(text: str, kind: str) -> Version | None:
     try:
         # In npm, all after a hyphen marks a pre-release; Python would read `1.0.0-1` as a later release.
         return Version(re.sub(r"-.*", ".dev0", text.partition("+")[0]) if kind == "npm" else text.partition("+")[0])
-    except (InvalidVersion, ValueError):
+    except InvalidVersion, ValueError:
         return None
 
 
@@ -72,7 +69,7 @@ def fetch_releases(project: Project, kind: str, index: str, names: Iterable[str]
             content = read_text(file).encode() if file.is_file() else b"{}"
         try:
             document = json.loads(content)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             why = f"its response for {name} is not JSON"
             raise SightlineError("the index has no release dates", where=shown, why=why, help="use another") from None
         return hashlib.sha256(content).digest(), _merge(_list_pypi(document) if kind == "pypi" else _list_npm(document))

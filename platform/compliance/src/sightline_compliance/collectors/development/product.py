@@ -1,7 +1,5 @@
 """Compares what a report names with the product: its commit, repository, files, packages and names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from urllib.parse import unquote

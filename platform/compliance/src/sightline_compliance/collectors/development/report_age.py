@@ -1,7 +1,5 @@
 """Decides whether a tool's report is recent, and about the commit that is checked out."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator

@@ -1,8 +1,7 @@
 """Reads reports in SARIF 2.1. Messages and snippets are never read, because they can quote secrets."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
+from datetime import datetime
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
@@ -11,8 +10,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.typed_values import dig, mapping, pick, pick_list, pick_text
 
 if TYPE_CHECKING:
-    from datetime import datetime
-
     from sightline_compliance.project.model import Project
 
 SEVERITIES = ("critical", "high", "medium", "low")
@@ -122,7 +119,7 @@ def _read_result(result: Any, rules: dict[str, Any], listed: list[Any]) -> Findi
 def _rate(owner: Any) -> str:
     try:
         score = float(pick(owner, "properties", "security-severity"))
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         return ""
     return next((severity for least, severity in _SCORES if score >= least and score), "")
 

@@ -1,7 +1,5 @@
 """Reads the SBOMs, and binds them to the product by its locks."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """Reads vulnerability scans by `sightline sbom scan`, grype, trivy and pip-audit, and finds the age of each result."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -23,8 +22,6 @@ from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.unverified_json import unwrap
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_signing.sbom.vex import VexStatement
 
 _SEVERITIES = frozenset({"critical", "high", "medium", "low", "negligible"})

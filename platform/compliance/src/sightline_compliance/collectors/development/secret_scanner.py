@@ -1,7 +1,5 @@
 """Finds credentials in text. Only their kinds and lines are returned, never their values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,22 +1,19 @@
 """Verifies the released files and images by the signing policy."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_compliance.collectors.development.input_files import expand, read_content
 from sightline_compliance.project.model import Project, require
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 from sightline_signing.files import BUNDLE_SUFFIXES, hash_file
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_signing.policy.model import Policy
     from sightline_signing.provenance.requirements import Track
     from sightline_signing.verification.results import Verdict

@@ -1,7 +1,5 @@
 """Follows a value through the variables, outputs, matrices and inputs of GitHub's workflows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from posixpath import dirname, normpath

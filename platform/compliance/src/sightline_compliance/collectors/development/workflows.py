@@ -1,7 +1,5 @@
 """Reads the workflows and the composite actions of GitHub Actions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,6 @@
 """Reads who has access to the clusters, and who was approved."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 
 from sightline_compliance.collectors.operations.files import read_files
@@ -9,14 +8,12 @@ from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.codes import INVALID
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.spec import Day, Words
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, Doc, read_spec, read_spec_text, spec_class
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_compliance.collectors.operations.clusters import CheckedCluster
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.access.declaration import Declaration
     from sightline_eks.access.entries import Entry
     from sightline_eks.checks.readers.rendered_env import Rendered

@@ -1,21 +1,17 @@
 """Reads monitors, their downtimes and metrics from Datadog's API or the local backend. Nothing is changed there."""
 
-from __future__ import annotations
-
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.project.model import Project, require
+from sightline_compliance.project.operations_spec import Datadog
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sightline_compliance.project.operations_spec import Datadog
     from sightline_datadog.transport_protocol import Answer, Transport
 
 

@@ -1,15 +1,12 @@
 """Reads files by names that are relative to the project, so that evidence names no folder of a machine."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML_AND_JSON, read_texts
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
     from sightline_compliance.project.model import Project
 
 Texts = tuple[tuple[str, str], ...]

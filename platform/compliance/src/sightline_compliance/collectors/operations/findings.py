@@ -1,17 +1,14 @@
 """Turns the findings of the toolkit's checkers into problems of checks."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import AcceptedRisk
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_kube.manifests import Bundle
 
 _RULES = ("KUBE", "PSS", "FLOW", "EKS", "VLT")

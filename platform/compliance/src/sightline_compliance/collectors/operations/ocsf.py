@@ -1,7 +1,5 @@
 """Reads the results of Prowler's and Security Hub's checks in OCSF. Messages are never read: they can quote secrets."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,6 @@
 """Reads the inventory of services, and the specs of their SLOs."""
 
-from __future__ import annotations
-
+from datetime import date
 from functools import lru_cache
 from pathlib import PurePath
 from typing import TYPE_CHECKING
@@ -14,8 +13,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import YAML
 
 if TYPE_CHECKING:
-    from datetime import date
-
     from sightline_slo.model import Slo
 
 

@@ -1,9 +1,8 @@
 """Reads what Vault's jobs have signed: manifests of snapshots and reports of restore drills."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -12,8 +11,6 @@ from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_signing.signer import Verifier
 
 _SUFFIXES = frozenset({".json", ".log", ".txt"})

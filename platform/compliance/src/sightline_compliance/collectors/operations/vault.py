@@ -1,7 +1,7 @@
 """Reads Vault's configuration as `sightline vault lint` checks it, and gives each finding to exactly one check."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
+from datetime import date
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
@@ -9,14 +9,11 @@ from sightline_compliance.checking import AcceptedRisk, NotConfiguredError, Resu
 from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
 from sightline_compliance.project.model import Project, require
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import date
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_vault.lint import Judgement
     from sightline_vault.model import VaultClusterSpec
 

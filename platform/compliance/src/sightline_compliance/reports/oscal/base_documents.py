@@ -1,7 +1,6 @@
 """The documents that results refer to: catalogues, a profile, a system security plan and an assessment plan."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from sightline_compliance.assessment.model import Assessment, Implemented, Status, Verdict
@@ -9,8 +8,6 @@ from sightline_compliance.reports.oscal import common
 from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, name_control, refer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_compliance.frameworks import Control, Framework
 
 _UNKNOWN = "Not described here: this plan only says which controls apply, and which are implemented."

@@ -1,7 +1,5 @@
 """What the OSCAL documents share: identifiers, metadata, properties and text."""
 
-from __future__ import annotations
-
 import re
 import uuid
 from typing import TYPE_CHECKING, Any

@@ -1,8 +1,7 @@
 """The assessment results and the plan of action and milestones."""
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Sequence
 from datetime import UTC, datetime, time
 from typing import TYPE_CHECKING
 
@@ -22,8 +21,6 @@ from sightline_compliance.reports.oscal.base_documents import select_controls
 from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, refer
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_compliance.evidence.model import Declared, SignedFile
 
 _TO_DO = {

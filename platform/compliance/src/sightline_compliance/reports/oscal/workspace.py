@@ -1,7 +1,5 @@
 """Builds the documents with the models of compliance-trestle, which reject what OSCAL does not allow."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from trestle.oscal.assessment_plan import AssessmentPlan
@@ -11,12 +9,11 @@ from trestle.oscal.poam import PlanOfActionAndMilestones
 from trestle.oscal.profile import Profile
 from trestle.oscal.ssp import SystemSecurityPlan
 
+from sightline_compliance.assessment.model import Assessment
 from sightline_compliance.reports.oscal import base_documents, common, results
 
 if TYPE_CHECKING:
     from trestle.core.base_model import OscalBaseModel
-
-    from sightline_compliance.assessment.model import Assessment
 
 
 def render_oscal(assessment: Assessment) -> dict[str, str]:

@@ -3,21 +3,18 @@
 Wildcards are left to `sightline kube check`, unless a subject gains something by them.
 """
 
-from __future__ import annotations
-
+import datetime as dt
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.rules import rules_in
 from sightline_core.spec import Codes, read_spec
+from sightline_core.yaml_document import Located
 from sightline_eks.access.declaration import DECLARATION, VERSION, Declaration
 from sightline_eks.access.rules.rule_input import NO_DECLARATION, AccessInput
 from sightline_eks.access.waivers import check_expired, check_unused
 
 if TYPE_CHECKING:
-    import datetime as dt
-
-    from sightline_core.yaml_document import Located
     from sightline_kube.manifests import Bundle
 
 __all__ = ["DECLARATION", "check_access"]

@@ -1,7 +1,5 @@
 """Rules for bindings: whom they name, which roles they refer to, and what their subjects may do."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from sightline_core.diagnostics import Related

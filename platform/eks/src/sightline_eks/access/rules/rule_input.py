@@ -1,7 +1,6 @@
 """The input of the access rules."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -11,8 +10,6 @@ from sightline_eks.access.entries import BREAK_GLASS, PREFIX, Entry, make_entrie
 from sightline_eks.access.evaluator import Binding, Evaluator, Rule
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located
     from sightline_eks.access.declaration import Declaration

@@ -1,7 +1,5 @@
 """Rules for the ways into the cluster that the CloudFormation template opens."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

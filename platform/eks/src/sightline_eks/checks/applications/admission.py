@@ -1,7 +1,5 @@
 """Rules for what Argo CD's project and the API server refuse."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import Finding, rule

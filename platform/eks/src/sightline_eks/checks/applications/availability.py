@@ -1,7 +1,5 @@
 """Rules for what drops requests while an application's pods are replaced."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Follows an application's Ingresses to their Services and pods."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Moves findings from the output of `helm template` to the chart's templates."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from difflib import SequenceMatcher
 

@@ -1,7 +1,5 @@
 """Gets the files of a revision into a temporary folder, with the user's own git. The user's clone is only read."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

@@ -1,7 +1,5 @@
 """An application's folder as its rules see it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_core.diagnostics import Span

@@ -1,7 +1,5 @@
 """The rule that compares the load balancer's health check with the pods' probes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

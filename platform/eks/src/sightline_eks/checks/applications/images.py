@@ -1,7 +1,5 @@
 """The rule for the images of an application that the signing policy refuses, whatever their signatures."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

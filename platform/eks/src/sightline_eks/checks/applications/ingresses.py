@@ -1,7 +1,5 @@
 """Rules for an application's Ingresses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

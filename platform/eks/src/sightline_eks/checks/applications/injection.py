@@ -1,7 +1,5 @@
 """Rules for an application's pods that get secrets from the Vault Agent Injector."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

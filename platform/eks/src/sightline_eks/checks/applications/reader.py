@@ -1,7 +1,5 @@
 """Reads a folder as Argo CD 3.4 does (`reposerver/repository/repository.go`), but downloads no base or chart."""
 
-from __future__ import annotations
-
 import os
 import re
 import tarfile

@@ -1,7 +1,5 @@
 """Rules for the Roles and RoleBindings of an application. Argo CD applies them with an administrator's rights."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import Finding, rule

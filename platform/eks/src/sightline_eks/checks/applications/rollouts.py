@@ -1,7 +1,5 @@
 """Rules for Rollouts and their analyses, after Argo Rollouts 1.9.1."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds the applications' folders, and applies their rules and those of `sightline kube check`."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace

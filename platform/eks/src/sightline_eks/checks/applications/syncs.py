@@ -3,8 +3,6 @@
 https://github.com/argoproj/argo-cd/blob/v3.4.7/docs/user-guide/sync-waves.md
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The rule that compares an application's policies, Services and settings with its declared connections."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

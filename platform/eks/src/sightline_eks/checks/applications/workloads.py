@@ -1,7 +1,5 @@
 """Finds an application's Rollouts, and the workload and the containers of a pod template."""
 
-from __future__ import annotations
-
 from sightline_eks.checks.applications.folder import Folder
 from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.checks.readers.yaml_node import Node

@@ -1,8 +1,7 @@
 """Rules for Karpenter, storage, Velero and the controllers for load balancers and DNS."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -24,8 +23,6 @@ from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import STORAGE_CLASS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.yaml_node import Node
 

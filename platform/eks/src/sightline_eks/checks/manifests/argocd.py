@@ -1,23 +1,20 @@
 """Rules for Argo CD itself, and for the principal and the agents of argocd-agent."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
 from sightline_eks.checks.manifests.workloads import find_pod
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import AGENT, ARGOCD, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _UNSET = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cluster-registration", "create-namespace")
 

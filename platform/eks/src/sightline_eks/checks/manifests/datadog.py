@@ -1,7 +1,6 @@
 """The rule for Datadog's agents."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -23,8 +22,6 @@ from sightline_eks.checks.manifests.vault import find_vault
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 _ON = ("apm", "apm.unixDomainSocketConfig", "logCollection", "clusterChecks", "kubeStateMetricsCore")

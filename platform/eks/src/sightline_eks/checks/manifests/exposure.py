@@ -1,12 +1,12 @@
 """Rules for the ways into a cluster: load balancers, and the control plane's calls to webhooks."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, MODERN_TLS, SET, Want, expect, flag, one_of, require, unless_unset
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.templates.security_groups import list_group_rules
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.frontends import ALB_ANNOTATION
@@ -18,11 +18,8 @@ from sightline_kube.flows.ports import Ports
 from sightline_kube.flows.reachability import Graph
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _NLB = "service.beta.kubernetes.io/aws-load-balancer-"
 _CONTROL_PLANE = "control-plane"

@@ -1,13 +1,12 @@
 """Rules for what Argo CD may deploy, from where, and how."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
-from sightline_eks.checks.readers.environment_json import Part
+from sightline_eks.checks.readers.environment_json import Part, Summary
 from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS, build_patch
 from sightline_eks.gitops.sources import AUTOSCALED_REPLICAS, DESCRIPTION, NO_REVISION, PLATFORM, ROLLOUT_SELECTOR
@@ -17,9 +16,6 @@ from sightline_eks.model.component import Permits
 from sightline_eks.model.spec import PINNED
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 _LISTS = ("sourceRepos", "destinations", "clusterResourceWhitelist", "namespaceResourceWhitelist")

@@ -1,7 +1,6 @@
 """Rules for images: each is one of the lock file, with its digest."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -15,8 +14,6 @@ from sightline_eks.checks.readers.environment_json import UNRESOLVED
 from sightline_eks.components.canary import ROLLOUTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.yaml_node import Node
 

@@ -1,7 +1,6 @@
 """Rules for which objects there are, and in which namespaces."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -14,8 +13,6 @@ from sightline_kube.pods import TEMPLATES
 from sightline_kube.suppressions import PREFIX
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Manifest
 

@@ -1,7 +1,6 @@
 """The rule for Kyverno and its policies."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -12,8 +11,6 @@ from sightline_eks.components.kyverno.values import NAME, select_namespaces
 from sightline_eks.render.environment_json import hash_policy
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 _EXCEPTIONS = "excludeGroups excludeUsernames excludeRoles excludeClusterRoles matchConditions resourceFilters"

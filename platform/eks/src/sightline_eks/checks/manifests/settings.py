@@ -1,16 +1,13 @@
 """Rules for settings that are dangerous wherever they stand. They go by names, as charts are not rendered."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import flag
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.yaml_node import Node
 

@@ -1,23 +1,20 @@
 """Rules for the Vault Agent Injector, the pods that it serves, and certificates."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, OFF, SET, between, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.manifests.workloads import find_pod
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.secret_injection import ANNOTATION_PREFIX, VAULT
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _HARMLESS = re.compile(
     r"agent-inject|agent-init-first|agent-pre-populate-only|agent-service-account-token-volume-name|auth-path|role"

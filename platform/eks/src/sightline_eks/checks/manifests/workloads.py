@@ -1,7 +1,6 @@
 """Rules for the pods of applications, and for the availability of all."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -12,8 +11,6 @@ from sightline_kube.label_selectors import matches
 from sightline_kube.pods import PodTemplate, templates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 _REPLICAS = {

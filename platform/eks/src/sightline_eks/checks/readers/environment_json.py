@@ -1,9 +1,8 @@
 """The file `environment.json`: what checks need to know about an environment."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
+from ipaddress import IPv4Network
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from sightline_core.spec import Pattern, spec_class
@@ -15,8 +14,6 @@ from sightline_eks.model.spec import PINNED, Secops
 from sightline_eks.model.subnets import HUB_PORTS, AddressPlan, HubService
 
 if TYPE_CHECKING:
-    from ipaddress import IPv4Network
-
     from sightline_kube.manifests import Manifest
 
 UNRESOLVED = "unresolved"

@@ -3,8 +3,6 @@
 Environments share files, so parsed results are cached and must not be changed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -3,8 +3,6 @@
 Without kubectl, `apply_patches` approximates Kustomize: merge patches, the namespace, labels and images.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from copy import deepcopy

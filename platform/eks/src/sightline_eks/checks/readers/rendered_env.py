@@ -3,8 +3,6 @@
 Charts in the rendered folder are expanded with Helm. Of other charts, only the values are checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache

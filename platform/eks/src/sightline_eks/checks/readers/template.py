@@ -1,8 +1,7 @@
 """A CloudFormation template with its functions evaluated, so that rules see one spelling of each value."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
@@ -11,8 +10,6 @@ from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.readers.yaml_node import Node
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.yaml_document import Located
 
 _REFERENCE = re.compile(r"\$\{([A-Za-z0-9]+)(\.[\w.]+)?\}")

@@ -1,15 +1,12 @@
 """A value of a document with its place, which may be missing or have any type."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import dig
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located, Path
     from sightline_kube.manifests import Manifest

@@ -1,8 +1,7 @@
 """Rules for the control plane and its add-ons."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 import yaml
@@ -15,8 +14,6 @@ from sightline_eks.model.addon_spec import OUR_EKS_ADDONS
 from sightline_eks.model.versions import MAX_SKEW
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.template import Template
 
@@ -133,6 +130,6 @@ def _read_configuration(node: Node) -> Node:
     """Return the settings in a string, all with the place of that string."""
     try:
         value = json.loads(json.dumps(yaml.safe_load(node.text), default=str))
-    except (yaml.YAMLError, ValueError, TypeError, RecursionError):
+    except yaml.YAMLError, ValueError, TypeError, RecursionError:
         value = None
     return Node(node.owner, node.document, node.root, node.path, value)

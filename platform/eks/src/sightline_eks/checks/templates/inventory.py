@@ -1,7 +1,6 @@
 """Rules for what a stack consists of. What they cannot check is a finding."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -13,8 +12,6 @@ from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 RENDER = "run `sightline eks render`"

@@ -1,8 +1,7 @@
 """Rules for node groups, launch templates and the access host."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from functools import cache
 from importlib.util import find_spec
 from typing import TYPE_CHECKING
@@ -21,16 +20,14 @@ from sightline_eks.checks.expectations import (
     unless_unset,
 )
 from sightline_eks.checks.readers.template import Template, refers_to
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.infrastructure.instance_types import find_ami_type
 from sightline_eks.infrastructure.names import DISCOVERY
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _ZONES = 3
 

@@ -1,13 +1,13 @@
 """Rules for what IAM roles may do."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import flag
 from sightline_eks.checks.readers.template import Template, refers_to
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.templates.statements import (
     has_wildcard,
     list_allowing,
@@ -18,10 +18,7 @@ from sightline_eks.checks.templates.statements import (
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(

@@ -1,22 +1,19 @@
 """Rules for who may assume roles, and use keys, buckets and the queue."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, OFF, flag, require
 from sightline_eks.checks.readers.template import Template, refers_to
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.templates.statements import has_wildcard, list_allowing, list_grants, read_bindings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _PODS = "pods.eks.amazonaws.com"
 _OWN_SERVICES = {"ec2.amazonaws.com", "eks.amazonaws.com", "firehose.amazonaws.com", "s3.amazonaws.com"}

@@ -1,21 +1,18 @@
 """Rules for routes, the peering, endpoints and private DNS."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from ipaddress import IPv4Network, collapse_addresses
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, Want, expect, flag, one_of, require
 from sightline_eks.checks.readers.template import Template, refers_to
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model.subnets import HUB_PORTS, plan_addresses
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.environment_json import Summary
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _ANYWHERE = "0.0.0.0/0"
 _PEERING = "VpcPeeringConnectionId"

@@ -1,7 +1,6 @@
 """Rules for security groups: their rules are exactly the declared ones, and each resource has its own group."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import ip_network
 from typing import TYPE_CHECKING
@@ -9,14 +8,12 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, expect, flag
 from sightline_eks.checks.readers.template import Template, refers_to
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.infrastructure.names import DISCOVERY
 from sightline_eks.infrastructure.ports import is_existing_group
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _PEERS = ("CidrIp", "CidrIpv6", "SourceSecurityGroupId", "DestinationSecurityGroupId")
 _PROTOCOLS = {"6": "tcp", "17": "udp", "all": "-1"}

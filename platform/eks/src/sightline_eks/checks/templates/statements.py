@@ -1,12 +1,9 @@
 """Lists the statements of a template's IAM policies, and tells what their conditions bind."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.template import Template
     from sightline_eks.checks.readers.yaml_node import Node
 

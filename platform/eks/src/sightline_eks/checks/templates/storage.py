@@ -1,7 +1,6 @@
 """Rules for keys, disks, buckets, logs and the queue."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_aws.simulation import Request, Verdict, verdict
@@ -18,15 +17,13 @@ from sightline_eks.checks.expectations import (
     require,
     unless_unset,
 )
+from sightline_eks.checks.readers.template import Template
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.templates.nodes import list_machines
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.checks.readers.rendered_env import Rendered
-    from sightline_eks.checks.readers.template import Template
-    from sightline_eks.checks.readers.yaml_node import Node
 
 _PUBLIC_ACCESS = ("BlockPublicAcls", "BlockPublicPolicy", "IgnorePublicAcls", "RestrictPublicBuckets")
 _OUTSIDER = "arn:aws:iam::000000000000:role/outsider"

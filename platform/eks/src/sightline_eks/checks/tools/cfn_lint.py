@@ -1,8 +1,7 @@
 """Runs cfn-lint on the templates."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity
@@ -12,8 +11,6 @@ from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.tools.input_copies import Copies, copy_template
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.template import Template
 

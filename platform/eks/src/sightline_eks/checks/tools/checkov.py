@@ -1,12 +1,12 @@
 """Runs checkov on the templates and objects. Accepted findings are listed here, not suppressed in rendered files."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_eks.checks.codes import CHECKOV, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.yaml_node import Node
@@ -14,9 +14,6 @@ from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object,
 from sightline_kube.pods import TEMPLATES
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.rendered_env import Rendered
 
 REPLACED = {

@@ -1,10 +1,8 @@
 """The copies that tools read: one for each content, and without inline suppressions."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import mapping
 
@@ -12,13 +10,12 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.template import Template
     from sightline_kube.manifests import Manifest
 
-T = TypeVar("T")
 FOLDER = "copies"
 CHECKOV_ANNOTATIONS = ("checkov.io/skip", "bridgecrew.io/skip", "cortex.io/skip")
 
 
 @dataclass(slots=True)
-class Copies(Generic[T]):
+class Copies[T]:
     """Files for a workspace, each with the things that it stands for."""
 
     files: dict[str, str] = field(default_factory=dict)

@@ -1,10 +1,10 @@
 """Runs kubeconform on the objects."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.codes import KUBECONFORM, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
@@ -13,9 +13,6 @@ from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object
 from sightline_eks.checks.tools.schemas import Kind, read_built_in
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Manifest
 

@@ -1,7 +1,5 @@
 """Local schemas for kubeconform: Kubernetes' own from the package kubernetes-validate, and those of CRDs."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Runs the project's other checkers: `sightline kube check`, `sightline kube flows` and `sightline vault lint`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from collections.abc import Iterable, Iterator

@@ -5,19 +5,16 @@ repository server and Redis, and an agent that gets its Applications from the pr
 a spoke's API server.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.agent import build_agent
 from sightline_eks.components.argocd.installation import build_argocd
 from sightline_eks.components.argocd.notifications import build_notifications
 from sightline_eks.components.argocd.principal import build_principal
+from sightline_eks.model.component import Component
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment
 
 

@@ -1,7 +1,5 @@
 """The component `argocd-agent` of a spoke: the agent, which connects to the principal."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.common import REDIS_PORT, Workload, build_roles, build_workload, select

@@ -4,8 +4,7 @@ They are our own manifests: argocd-agent 0.9.0 has no chart of that version, and
 Redis cannot use TLS.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -14,8 +13,6 @@ from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Json, Pods
 from sightline_kube import builders
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
     from sightline_eks.model.fleet import ImageRef
 
 REDIS_PORT = 6379

@@ -1,7 +1,6 @@
 """The principal beside an Argo CD that others run, in any cloud. It changes and selects none of their objects."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.common import (
@@ -22,8 +21,6 @@ from sightline_kube import builders
 from sightline_kube.network_policies import build_network_policy, build_pod_peer, build_ports
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.external_hub import ExternalArgoCd
     from sightline_eks.model.fleet import Fleet
 

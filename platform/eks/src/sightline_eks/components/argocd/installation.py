@@ -1,7 +1,6 @@
 """The component `argocd`: the chart and its values, Redis with TLS, and the limits of what Argo CD may do."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -22,8 +21,6 @@ from sightline_eks.model.own_sources import list_repositories
 from sightline_eks.model.remote_hosts import list_ports
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 SERVER = select("argocd-server")

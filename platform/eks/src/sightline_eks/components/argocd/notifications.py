@@ -4,9 +4,8 @@ The hub has the status of every Application, so no spoke needs a key. It is not 
 may read all Secrets of the cluster: this one reaches the internet.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -20,8 +19,6 @@ from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube import builders
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 PATCH = f"{OWNERS_FOLDER}/argocd/notifications.patch"

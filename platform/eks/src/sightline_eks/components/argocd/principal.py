@@ -1,7 +1,6 @@
 """The component `argocd-agent` of the hub: the principal, and the identity of each spoke."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.common import (
@@ -23,8 +22,6 @@ from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.subnets import HUB_PORTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_eks.model.fleet import Environment, Fleet, ImageRef
 
 PORTS = {

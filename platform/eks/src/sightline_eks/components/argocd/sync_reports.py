@@ -9,8 +9,6 @@ Argo CD's history has only the syncs that were full and succeeded.
 https://github.com/argoproj/argo-cd/blob/v3.4.7/docs/operator-manual/notifications/services/webhook.md
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer

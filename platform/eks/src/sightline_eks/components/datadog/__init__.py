@@ -1,7 +1,6 @@
 """Datadog: its operator, CSI driver and agents, and the monitors and SLOs in `ENV/datadog`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_datadog.document_files import file_name, to_json
@@ -16,8 +15,6 @@ from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Namespace,
 from sightline_kube.builders import CONTAINER_SECURITY, STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 

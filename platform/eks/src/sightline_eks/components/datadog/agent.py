@@ -6,8 +6,6 @@ Each agent reads the API key from Vault with its built-in secret backend.
 https://github.com/DataDog/datadog-agent/blob/main/cmd/secret-generic-connector/backend/hashicorp/vault.go
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon

@@ -3,8 +3,7 @@
 https://docs.datadoghq.com/containers/guide/ad_identifiers/
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
@@ -17,8 +16,6 @@ from sightline_eks.model.flow_peers import Peers
 from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS, build_kyverno_options
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 _METRICS = "http://%%host%%:{port}/metrics"

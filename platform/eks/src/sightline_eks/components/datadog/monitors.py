@@ -5,8 +5,7 @@ The metrics `kubernetes_state.*` and `kubernetes.*` are the agents' own
 in its tags ends with that state, so such queries fill their gaps with zeros.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
@@ -16,12 +15,10 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import RunbookMonitor
 from sightline_eks.components.datadog.pods import AGENTS, NAME
 from sightline_eks.model import argocd
+from sightline_eks.model.component import Json
 from sightline_signing.monitoring.metrics import WEBHOOKS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 _HOUR_S = 3600

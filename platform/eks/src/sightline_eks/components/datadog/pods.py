@@ -1,7 +1,6 @@
 """The pods of Datadog, and their connections."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
@@ -9,8 +8,6 @@ from sightline_eks.model.component import Flow, Pods
 from sightline_eks.model.flow_peers import DNS, HTTPS, KUBELET, Peers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.model.fleet import Environment
 
 NAME = "datadog"

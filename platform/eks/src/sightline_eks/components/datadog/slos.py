@@ -3,9 +3,8 @@
 The first two know no environment. They are compiled once, and each environment gets a copy that counts only its events.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING
@@ -14,7 +13,9 @@ from sightline_core import yaml_writer
 from sightline_core.files import read_texts
 from sightline_core.shop_files import shop_path
 from sightline_datadog.document_files import file_name, to_json
+from sightline_datadog.documents import Document
 from sightline_eks.components.datadog.monitors import link_runbook, link_runbooks
+from sightline_eks.model.component import Json
 from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring
 from sightline_signing.monitoring.monitors import Routing
 from sightline_slo.backends.datadog.documents import documents
@@ -22,10 +23,6 @@ from sightline_slo.compiler import compile_builtin_specs
 from sightline_slo.model import Backend, Events, Query, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.documents import Document
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 _REQUESTS = "kube_apiserver.apiserver_request_total.count"

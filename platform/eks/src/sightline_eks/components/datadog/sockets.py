@@ -1,7 +1,5 @@
 """How a pod reaches the agent of its node. The restricted profile forbids a hostPath, so a CSI driver mounts it."""
 
-from __future__ import annotations
-
 from sightline_eks.model.component import Json
 
 _FOLDER = "/var/run/datadog"

@@ -5,8 +5,7 @@ https://karpenter.sh/docs/reference/settings/, https://karpenter.sh/docs/referen
 https://karpenter.sh/docs/concepts/nodeclasses/, https://karpenter.sh/docs/concepts/disruption/
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components._addon import (
@@ -23,13 +22,10 @@ from sightline_eks.components._addon import (
 )
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.amis import find_alias
-from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release
 from sightline_eks.model.flow_peers import HTTPS, Peers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
 
 NAME = "karpenter"

@@ -4,26 +4,22 @@ They are two Applications, so that the policies wait for Kyverno's CRDs by retri
 need no CRD, and so hold enforced namespaces closed until then.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.components.kyverno.values import ADMISSION, IMAGES, NAME, REPORTS, WEBHOOK_PORT, build_values
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release, Webhook
+from sightline_eks.model.component import Component, Flow, Json, Namespace, PodRole, Release, Webhook
 from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.remote_hosts import list_ports
 from sightline_signing.admission.policies import render_policies
 from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY, list_kinds
+from sightline_signing.policy.model import Policy
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
-    from sightline_signing.policy.model import Policy
 
 POLICIES = "image-policies"
 

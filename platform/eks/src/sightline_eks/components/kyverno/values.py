@@ -3,19 +3,16 @@
 https://github.com/kyverno/kyverno/tree/v1.18.2/charts/kyverno
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from sightline_eks.components._addon import reserve, spread
 from sightline_eks.model.component import ON_SYSTEM_NODES, Json, Pods
 from sightline_signing.admission.policies import render_values
+from sightline_signing.policy.model import Policy
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_eks.model.fleet import Environment, ImageRef
-    from sightline_signing.policy.model import Policy
 
 NAME = "kyverno"
 ADMISSION, REPORTS = (

@@ -10,20 +10,16 @@ The role may change the load balancers and security groups that have the cluster
 https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/deploy/installation/#configure-iam
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.components._addon import allow, allow_in_region, list_arns
-from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release, Webhook
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release, Webhook
 from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
 
 NAME = "aws-load-balancer-controller"

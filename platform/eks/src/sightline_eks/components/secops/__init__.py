@@ -1,7 +1,5 @@
 """The detector of `sightline secops`, its role and its monitors. `infrastructure.audit_logs` delivers its logs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The detector's pod and volume. It fetches Datadog's API key itself, since the hub has no injector."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from sightline_eks.components._addon import reserve

@@ -3,9 +3,8 @@
 An overlay has the images, replicas, tags, Vault's annotations and the Ingress.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
@@ -24,15 +23,12 @@ from sightline_eks.components.shop.topology import (
     find_port,
     select_pods,
 )
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole
+from sightline_eks.model.component import Component, Flow, Json, Namespace, PodRole
 from sightline_eks.model.flow_peers import Peers
 from sightline_eks.model.frontends import ALB_ANNOTATION, Frontend
 from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
     from sightline_eks.model.spec import Shop
 

@@ -3,8 +3,6 @@
 A service and its store read the same secret, so that they cannot disagree. Passwords may have any characters.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.shop.topology import (

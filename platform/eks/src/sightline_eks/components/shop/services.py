@@ -1,7 +1,5 @@
 """The objects of a service in the Kustomize base."""
 
-from __future__ import annotations
-
 from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
 from sightline_eks.components.shop import shared
 from sightline_eks.components.shop.credentials import list_files

@@ -1,7 +1,5 @@
 """What the objects of the shop's services and stores have in common."""
 
-from __future__ import annotations
-
 from sightline_eks.components.shop.topology import NAMESPACE, find_port, select_pods
 from sightline_eks.model.component import Json
 from sightline_eks.model.secret_injection import build_token_volume

@@ -1,7 +1,5 @@
 """PostgreSQL and Redis in the Kustomize base: one server each, on an EBS volume."""
 
-from __future__ import annotations
-
 from sightline_eks.components.shop import shared
 from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients

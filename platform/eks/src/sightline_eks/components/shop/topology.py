@@ -1,7 +1,5 @@
 """The shop's services and what each of them calls: the one source of their variables, secrets and flows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from sightline_eks.model.component import Pods

@@ -3,8 +3,7 @@
 It has no inbound rule, no public address, no key pair, and no right in the cluster.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 import aws_cdk as cdk
@@ -17,8 +16,6 @@ from sightline_eks.infrastructure.stack.base import Stack, as_arguments, name_ro
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from sightline_eks.infrastructure.stack.network import Network
 
 _CHANNELS = [f"ssmmessages:{verb}{kind}Channel" for verb in ("Create", "Open") for kind in ("Control", "Data")]

@@ -1,10 +1,8 @@
 """The EKS add-ons: what a cluster needs before Argo CD can run, and those of the spec; and the roles of own add-ons."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
 
+from aws_cdk import CfnResource
 from aws_cdk import aws_eks_v2 as eks
 
 from sightline_aws import iam
@@ -13,15 +11,10 @@ from sightline_eks.infrastructure.needs import describe_host, name_account
 from sightline_eks.infrastructure.role_limits import list_denials
 from sightline_eks.infrastructure.stack.base import Stack, name_role, wait_for
 from sightline_eks.model import fixed_settings
+from sightline_eks.model.addon_spec import AddonRole
 from sightline_eks.model.component import ON_SYSTEM_NODES, Json, PodRole
+from sightline_eks.model.spec import EnvironmentSpec
 from sightline_kube.builders import ZONE, build_spread_constraint
-
-if TYPE_CHECKING:
-    from aws_cdk import CfnResource
-
-    from sightline_eks.model.addon_spec import AddonRole
-    from sightline_eks.model.spec import EnvironmentSpec
-
 
 _SPREAD = build_spread_constraint(ZONE, {"k8s-app": "kube-dns"})
 _DNS = {"replicaCount": 3, "topologySpreadConstraints": [_SPREAD], **ON_SYSTEM_NODES}

@@ -1,8 +1,6 @@
 """Puts the parts of a stack together, and adds the monthly budget."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import aws_cdk as cdk
 from aws_cdk.aws_budgets import CfnBudget
@@ -20,13 +18,7 @@ from sightline_eks.infrastructure.stack.nodes import add_interruption_queue, add
 from sightline_eks.infrastructure.stack.peering import add_peerings
 from sightline_eks.infrastructure.stack.security_groups import add_security_groups
 from sightline_eks.infrastructure.stack.transit_gateways import add_transit_gateways
-from sightline_eks.model.fleet import STACK_TAG
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_eks.model.fleet import Environment
-
+from sightline_eks.model.fleet import STACK_TAG, Environment
 
 _BUDGET_ALERTS = (("ACTUAL", 80), ("ACTUAL", 100), ("FORECASTED", 100))
 """In percent of the budget."""

@@ -1,8 +1,7 @@
 """The stack of an environment, and what its parts have in common."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 import aws_cdk as cdk
@@ -11,11 +10,9 @@ from aws_cdk import aws_iam
 from sightline_aws import iam
 from sightline_aws.iam import trust_service  # noqa: F401 - a released name
 from sightline_eks.infrastructure.names import name_resource
+from sightline_eks.model.component import Json
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 

@@ -1,7 +1,5 @@
 """The control plane, and who may call it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from aws_cdk import aws_eks_v2 as eks

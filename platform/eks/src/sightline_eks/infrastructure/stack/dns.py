@@ -1,7 +1,5 @@
 """The private zone with the hub's services, and the public zone of an environment with its certificates."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import aws_cdk as cdk

@@ -3,8 +3,6 @@
 Their policies lack the default statement for the whole account, so that IAM policies alone give no access.
 """
 
-from __future__ import annotations
-
 from aws_cdk import aws_kms as kms
 from aws_cdk import aws_logs as logs
 

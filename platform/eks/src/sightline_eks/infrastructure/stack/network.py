@@ -1,11 +1,9 @@
 """The VPC with its subnets, gateways, endpoints and flow logs. Nothing uses its default security group."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, get_args
 
-from aws_cdk import Fn
+from aws_cdk import CfnResource, Fn
 from aws_cdk import aws_ec2 as ec2
 
 from sightline_aws import iam
@@ -17,7 +15,6 @@ from sightline_eks.infrastructure.stack.keys import add_log_group, allow_logging
 from sightline_eks.model.subnets import Purpose
 
 if TYPE_CHECKING:
-    from aws_cdk import CfnResource
     from aws_cdk.aws_kms import CfnKey
 
 

@@ -3,15 +3,14 @@
 https://karpenter.sh/docs/reference/cloudformation/
 """
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from aws_cdk import CfnResource, aws_iam
 from aws_cdk import aws_ec2 as ec2
 from aws_cdk import aws_eks_v2 as eks
 from aws_cdk import aws_events as events
-from aws_cdk import aws_iam
 from aws_cdk import aws_sqs as sqs
 
 from sightline_aws import iam
@@ -23,9 +22,6 @@ from sightline_eks.model.amis import name_group_pin
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from aws_cdk import CfnResource
     from aws_cdk.aws_iam import CfnRole
 
     from sightline_eks.infrastructure.stack.network import Network

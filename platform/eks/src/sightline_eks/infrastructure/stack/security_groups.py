@@ -1,10 +1,9 @@
 """The security groups, with the rules of the registry of ports."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from aws_cdk import CfnResource
 from aws_cdk import aws_ec2 as ec2
 
 from sightline_eks.infrastructure.names import DISCOVERY, name_resource
@@ -12,8 +11,6 @@ from sightline_eks.infrastructure.ports import ALL, GROUPS, Group, Rule, is_exis
 from sightline_eks.infrastructure.stack.base import Stack, make_tags
 
 if TYPE_CHECKING:
-    from aws_cdk import CfnResource
-
     from sightline_eks.infrastructure.stack.network import Network
 
 # A group without an egress rule of its own gets one that allows everything. This one matches no packet.

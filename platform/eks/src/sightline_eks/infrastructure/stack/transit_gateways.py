@@ -1,7 +1,6 @@
 """The attachments of a new VPC to existing transit gateways, and the routes to them."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from aws_cdk import aws_ec2 as ec2
@@ -11,8 +10,6 @@ from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.infrastructure.stack.base import Stack, wait_for
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_eks.infrastructure.stack.network import Network
     from sightline_eks.model.network_spec import TransitRoute
 

@@ -1,20 +1,17 @@
 """Reads a deployed stack, and why its last operation failed. No call changes anything."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from botocore import exceptions  # type: ignore[import-untyped]  # botocore ships none
 
 from sightline_core.errors import SightlineError
+from sightline_eks.model.component import Json
 from sightline_eks.operations.aws_reader import AwsError, AwsReader
 from sightline_eks.operations.changes.stack_states import RUNBOOK, STATES, UNKNOWN, State
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 _OFFLINE = "--offline plans against an empty account"

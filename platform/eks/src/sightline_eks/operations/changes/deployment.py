@@ -1,11 +1,11 @@
 """Plans the deployment of a stack: its changes, and the commands that make them."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.outputs import shell
@@ -13,20 +13,14 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_core.rendered_folder import compare
 from sightline_eks.infrastructure.needs import render_replicas
 from sightline_eks.infrastructure.parameters import DELEGATED, HUB_VPC, NAME_SERVERS, list_parameters
-from sightline_eks.model.fleet import STACK_TAG
+from sightline_eks.model.component import Json
+from sightline_eks.model.fleet import STACK_TAG, Environment
 from sightline_eks.operations.changes.deployed_stack import Stack
 from sightline_eks.operations.changes.effects.analysis import list_deployment_effects, list_findings
 from sightline_eks.operations.changes.effects.model import Effect, Impact
+from sightline_eks.operations.changes.stack_states import State
 from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates
 from sightline_eks.render.files import MANIFEST, TEMPLATE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment
-    from sightline_eks.operations.changes.stack_states import State
 
 _NO_VALUE = {"Ref": "AWS::NoValue"}
 

@@ -3,8 +3,6 @@
 A comparison of two environments leaves out what must differ: their names, accounts, regions and networks.
 """
 
-from __future__ import annotations
-
 import difflib
 import json
 import posixpath
@@ -12,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import fields, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import has_errors
 from sightline_core.files import YAML_AND_JSON
@@ -23,13 +21,11 @@ from sightline_core.yaml_document import load_all
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.model.argocd import RECREATED
 from sightline_eks.model.component import Json
+from sightline_eks.model.fleet import Environment
 from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates, diff_fields
 from sightline_eks.operations.rendered_files import parse_json
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import SUMMARY
-
-if TYPE_CHECKING:
-    from sightline_eks.model.fleet import Environment
 
 _IMMUTABLE = {
     "Deployment": ("spec.selector",),

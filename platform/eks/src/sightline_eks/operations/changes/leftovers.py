@@ -1,17 +1,13 @@
 """What stays in AWS when a stack is deleted, and the commands that delete it."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.shell import command
 from sightline_eks.infrastructure.needs import render_replicas
-from sightline_eks.model.fleet import STACK_TAG
+from sightline_eks.model.fleet import STACK_TAG, Environment
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.fleet import Environment
     from sightline_eks.operations.changes.deployed_stack import Stack
     from sightline_eks.operations.changes.deployment import DeployOptions
 

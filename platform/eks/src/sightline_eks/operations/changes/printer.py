@@ -1,7 +1,6 @@
 """Prints the changes of stacks and files, as text and as JSON."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sightline_core.plan.changes import Action, Plan
@@ -10,8 +9,6 @@ from sightline_core.plan.printer import print_plan
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from sightline_core.console import Console
     from sightline_eks.model.component import Json
     from sightline_eks.operations.changes.template_diff import ObjectChange

@@ -3,8 +3,7 @@
 https://docs.aws.amazon.com/eks/latest/userguide/delete-cluster.html
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -15,15 +14,13 @@ from sightline_eks.bootstrap.preconditions import MARK
 from sightline_eks.component_registry import components_of
 from sightline_eks.gitops.owner_files import GITOPS
 from sightline_eks.model import argocd
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.secret_injection import auth_path, vault_address, vault_layout
 from sightline_eks.operations.changes.leftovers import list_deletions, list_retained
 from sightline_eks.operations.changes.stack_states import UNPROTECT
 from sightline_eks.vault.external_roles import list_jwt_roles
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.fleet import Environment
     from sightline_eks.operations.changes.deployed_stack import Stack
     from sightline_eks.operations.changes.deployment import DeployOptions
 

@@ -1,9 +1,8 @@
 """Compares two CloudFormation templates by resource. The schemas in cfn-lint say what would be replaced."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from functools import cache
 from typing import TYPE_CHECKING, Any
@@ -13,8 +12,6 @@ from sightline_core.plan.diff import ABSENT, Differ, FieldChange
 from sightline_core.typed_values import pick
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
     from sightline_eks.model.component import Json
 
 _ALSO_STATEFUL = {"AWS::EKS::Cluster", "AWS::KMS::ReplicaKey", "AWS::Route53::HostedZone"}

@@ -3,21 +3,18 @@
 https://docs.aws.amazon.com/eks/latest/userguide/rollback-cluster.html
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.typed_values import mapping, pick, pick_text
 from sightline_eks.infrastructure.names import name_resource
+from sightline_eks.model.component import Json
 from sightline_eks.operations.readiness.model import number_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 REFUSED_STEP = Code(

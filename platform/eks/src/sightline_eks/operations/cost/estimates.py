@@ -1,7 +1,5 @@
 """Puts prices to what an environment uses, and compares the sum with its budget."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections import defaultdict
 from dataclasses import dataclass

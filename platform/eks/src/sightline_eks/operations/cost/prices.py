@@ -1,7 +1,5 @@
 """The table of prices: `data/prices.yaml`, and the entries that a user's file replaces."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Counts what has a fixed price in a template, in manifests and in Helm values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

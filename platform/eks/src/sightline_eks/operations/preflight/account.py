@@ -1,7 +1,5 @@
 """An account as the checks see it: what the stacks have created, what they will create, and the cluster's subnets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from ipaddress import IPv4Network

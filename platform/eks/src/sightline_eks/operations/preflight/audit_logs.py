@@ -1,7 +1,5 @@
 """Checks that the delivery of `secops` fits the account's trails and subscriptions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_eks.model.spec import Trail

@@ -1,7 +1,5 @@
 """All checks of an account."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Checks that the region offers the spec's zones, instance types and versions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.typed_values import pick_text

@@ -1,7 +1,5 @@
 """Compares quotas with what the account uses, plus what all environments in it will add."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Checks that what the spec refers to exists, and that what the stack will create does not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.typed_values import pick_text

@@ -1,7 +1,5 @@
 """Which routes of a table carry the traffic to a network."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import IPv4Network

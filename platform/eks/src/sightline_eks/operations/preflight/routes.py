@@ -1,7 +1,5 @@
 """Follows the routes of the subnets to the edge of the VPC."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 

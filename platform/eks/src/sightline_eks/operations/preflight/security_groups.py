@@ -1,7 +1,5 @@
 """Checks that the company's security groups admit the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 

@@ -1,7 +1,5 @@
 """Checks that the VPC and its subnets are as the spec says, and have room."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator
 from ipaddress import IPv4Network

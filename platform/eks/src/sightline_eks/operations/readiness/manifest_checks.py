@@ -1,7 +1,5 @@
 """Checks an upgrade against manifests and Helm values, including the applications around the rendered folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING

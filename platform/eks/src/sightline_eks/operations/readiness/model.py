@@ -1,13 +1,10 @@
 """The version change that `sightline eks readiness` checks, and the reasons for its verdict."""
 
-from __future__ import annotations
-
+import datetime as dt
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
 if TYPE_CHECKING:
-    import datetime as dt
-
     from sightline_core.diagnostics import Span
     from sightline_eks.model.fleet import Environment
 

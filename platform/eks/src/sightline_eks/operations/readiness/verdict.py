@@ -1,25 +1,22 @@
 """Collects the reasons for and against a minor version."""
 
-from __future__ import annotations
-
+import datetime as dt
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import shell
+from sightline_eks.model.fleet import Environment
 from sightline_eks.operations.readiness import manifest_checks, versions
 from sightline_eks.operations.readiness.model import Reason, VersionChange
 from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import render_kubernetes
 
 if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Iterator, Mapping
-
     from sightline_eks.checks.applications.reader import Contents
-    from sightline_eks.model.fleet import Environment
 
 SUPPORT_ENDS = Code(
     "EKS050",

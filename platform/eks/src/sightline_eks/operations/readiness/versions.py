@@ -1,7 +1,5 @@
 """Checks an upgrade against the specs and the table of versions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

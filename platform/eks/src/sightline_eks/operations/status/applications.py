@@ -1,7 +1,5 @@
 """Checks Argo CD's Applications in the cluster that they deploy to. The hub's copies can be out of date."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator
 

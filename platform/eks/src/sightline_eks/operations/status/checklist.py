@@ -1,7 +1,5 @@
 """All checks of a cluster, in the order in which their failures cause each other."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """Reads a cluster's objects. It only sends GET requests, and none for Secrets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from urllib.parse import urlencode

@@ -1,7 +1,5 @@
 """Checks that webhooks have changed the pods that ask for it, and that Vault's agents have their secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.typed_values import pick, pick_list, pick_text

@@ -1,7 +1,5 @@
 """Checks the nodes, and that Karpenter can start more."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.typed_values import pick, pick_text

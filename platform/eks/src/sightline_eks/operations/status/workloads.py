@@ -1,7 +1,5 @@
 """Checks that the add-ons, Argo CD's agent, Datadog's agents and the applications' pods run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.typed_values import pick, pick_list, pick_text

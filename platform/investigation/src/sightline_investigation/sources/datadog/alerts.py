@@ -1,7 +1,5 @@
 """Turns a monitor, an SLO or what fires now into services, an environment and alert events."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,10 +1,8 @@
 """Sends requests, and turns those that fail into gaps of the answer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.responses import NoAnswerError
@@ -14,7 +12,6 @@ from sightline_datadog.series import Failed, Result, read_batch
 from sightline_datadog.transport_protocol import Answer, Transport
 from sightline_investigation.model import Gap
 
-T = TypeVar("T")
 RETRY = RetryPolicy(attempts=2, first_s=0.5, longest_s=1)
 """Somebody who was paged does not wait for a rate limit."""
 TIMEOUT_S = 20  # nor for an endpoint that hangs
@@ -44,7 +41,7 @@ class Api:
     answered: bool = False
     _closed: set[str] = field(default_factory=set)
 
-    def read(
+    def read[T](
         self,
         endpoint: Endpoint,
         parse: Callable[[Any], T],

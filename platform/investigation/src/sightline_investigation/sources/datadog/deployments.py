@@ -1,7 +1,5 @@
 """Reads deployments from DORA metrics, and changes of flags, configuration and Kubernetes from events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Fetches a span and a log line for a cause, and links to Datadog's app. Indexed spans are too biased to rank by."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

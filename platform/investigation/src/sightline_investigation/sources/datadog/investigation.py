@@ -1,9 +1,7 @@
 """The steps of an investigation: the alerts, all services in outline, the nearest ones in detail, then examples."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
@@ -33,10 +31,7 @@ from sightline_investigation.sources.datadog.trace_metrics import (
 )
 from sightline_slo.suggestions.discovery import is_production
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    _Hits = Mapping[str, Mapping[str, Mapping[str, float]]]
+type _Hits = Mapping[str, Mapping[str, Mapping[str, float]]]
 
 _SERVICES = Endpoint("/api/v2/apm/services", "names of services", "apm_read")
 _DELAY_MS = 60_000

@@ -1,8 +1,7 @@
 """Finds a failed run in Datadog's logs, and its trace in the indexed spans."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 import msgspec
 
@@ -10,12 +9,8 @@ from sightline_datadog.search_requests import escape_value
 from sightline_investigation.failure_origins import Span, list_children
 from sightline_investigation.journeys.runs import SERVICE, Run, follow_run
 from sightline_investigation.model import FailedRun, Window
+from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.sources.datadog.examples import LOGS, SPANS, build_search, parse_span, parse_time
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_investigation.sources.datadog.api import Api
 
 _MAX_SPANS = 1000  # one page; it has the newest, and a run ends with its failure
 _MARGIN_MS = 600_000  # for the first try, and for the clocks of other hosts

@@ -1,7 +1,5 @@
 """Reads business KPIs from Datadog's API, within a time limit."""
 
-from __future__ import annotations
-
 import queue
 import threading
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Names whom calls went to, by their peer tags: https://docs.datadoghq.com/tracing/services/inferred_services/."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 The number of requests grows with the names of operations, not with the services.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Investigates OTLP JSON, such as the file exporter of the OpenTelemetry Collector writes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -6,25 +6,17 @@ the whole file instead. See `exporter/fileexporter/file_writer.go` of openteleme
 Other tools indent their messages, or put them into an array.
 """
 
-from __future__ import annotations
-
 import codecs
 import gzip
 import io
 import re
-import sys
 import zlib
+from collections.abc import Iterator
+from compression import zstd
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import format_size
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
-
-from collections.abc import Iterator
-from pathlib import Path
 
 MAX_BYTES = 64 * 2**20
 _GZIP = b"\x1f\x8b"

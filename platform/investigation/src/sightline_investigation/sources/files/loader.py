@@ -1,7 +1,5 @@
 """Loads folders of OTLP JSON into the tables of the analysis, a batch at a time."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Iterator

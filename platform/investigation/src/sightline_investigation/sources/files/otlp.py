@@ -2,8 +2,6 @@
 
 # ruff: noqa: D101 - the names and fields are those of the specification
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,10 +1,9 @@
 """Converts OTLP to the rows of `duckdb_tables.TABLES`, without their last column."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.json import encode
@@ -12,8 +11,6 @@ from msgspec.json import encode
 from sightline_investigation.resource_usage import GAUGES
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_investigation.sources.files.otlp import LogRecord, Metric, ResourceGroup, Span
 
 Row = tuple[Any, ...]

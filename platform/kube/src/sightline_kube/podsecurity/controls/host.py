@@ -1,7 +1,5 @@
 """Controls for access to the node: processes, namespaces, paths, ports and volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import Finding

@@ -1,7 +1,5 @@
 """Controls for AppArmor, SELinux, /proc, seccomp and sysctls."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import Finding

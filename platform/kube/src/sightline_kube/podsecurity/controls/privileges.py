@@ -1,7 +1,5 @@
 """Controls for privileged containers, capabilities, privilege escalation and users."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import Finding

@@ -5,15 +5,12 @@ running the detector. If you work on the detector, do not read `reserve_*.py` or
 would no longer be held out.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.attacks import additional, basic, mitre_aws, mitre_services, reserve_aws, reserve_services
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from sightline_secops.bench.company.script_player import Script
 
 

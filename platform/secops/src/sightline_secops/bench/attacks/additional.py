@@ -1,7 +1,5 @@
 """The attacks of the set `development-2`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.company.steps import aws, browse, kube, sign_in, vault

@@ -1,7 +1,5 @@
 """The attacks of the set `development`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.company.roster import DAY

@@ -1,7 +1,5 @@
 """The set `development-3`: attacks in AWS. Comments name their techniques in MITRE ATT&CK."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The set `development-3`: attacks on Kubernetes, Vault and customers. Comments name their MITRE ATT&CK techniques."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.company.roster import HOUR

@@ -1,7 +1,5 @@
 """The reserve's attacks in AWS. A comment names each one's techniques in MITRE ATT&CK."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

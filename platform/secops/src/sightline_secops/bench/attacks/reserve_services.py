@@ -1,7 +1,5 @@
 """The reserve's attacks on Kubernetes, Vault and customers. A comment names each one's techniques in MITRE ATT&CK."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.company.roster import HOUR

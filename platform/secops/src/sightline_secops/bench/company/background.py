@@ -1,22 +1,16 @@
 """Draws the daily work of everybody, some hours at a time."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Sequence
+from random import Random
+from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_secops.bench.company.requests import ID_BYTES, ROW, Index, round_time
 from sightline_secops.bench.company.resources import POOLS
 from sightline_secops.bench.company.roster import HOUR, PEOPLE, PLATFORM, TEAMS, Actor
 from sightline_secops.bench.company.routines import ROUTINES, Routine
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from random import Random
-
-    from numpy.typing import NDArray
-
 
 _SCHEDULED = ("job", "scanner")
 _DRIFT = 0.1

@@ -1,7 +1,5 @@
 """Harmless visits to AWS's console, whose pages make many reads at once."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sightline_secops.bench.company.roster import PEOPLE

@@ -1,7 +1,5 @@
 """Harmless work that is rare and looks like an attack. It is what a detector's false alerts should be made of."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from sightline_secops.bench.company.steps import Task, aws, browse, kube, vault

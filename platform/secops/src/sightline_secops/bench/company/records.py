@@ -1,7 +1,5 @@
 """The raw audit record of a request, as its source writes it."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 from typing import TYPE_CHECKING, Any

@@ -1,11 +1,11 @@
 """Requests as rows of numbers, which are cheap to draw and to sort, and the events and records that they stand for."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.resources import MAX_POOL, name_target
@@ -13,12 +13,6 @@ from sightline_secops.bench.company.roster import REGIONS, TEAMS, Actor
 from sightline_secops.bench.company.steps import Call, Step
 from sightline_secops.events.parser import parse_record
 from sightline_secops.model.events import Event, Source
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from numpy.typing import NDArray
-
 
 ID_BYTES = 12
 ROW = np.dtype(

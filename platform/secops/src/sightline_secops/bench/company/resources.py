@@ -1,7 +1,5 @@
 """The names of the company's resources, and the parameters that requests have besides them."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from typing import Any, NamedTuple

@@ -3,17 +3,11 @@
 Public addresses are drawn from the reserved block 240.0.0.0/4, so that none is anybody's.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from random import Random
 
 import numpy as np
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from numpy.typing import NDArray
+from numpy.typing import NDArray
 
 HOUR, DAY = 3600, 86400
 PLATFORM = "platform"

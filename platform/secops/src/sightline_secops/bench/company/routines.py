@@ -1,7 +1,5 @@
 """What each role does every day."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from sightline_secops.bench.company.steps import Task, aws, browse, kube, sign_in, vault

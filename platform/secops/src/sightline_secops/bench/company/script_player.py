@@ -1,23 +1,17 @@
 """Plays scripts: single stories, such as an attack or a rare task, request by request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Literal
+from random import Random
+from typing import Any, Literal
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_secops.bench.company.background import find_region
 from sightline_secops.bench.company.requests import ID_BYTES, ROW, Index, round_time
 from sightline_secops.bench.company.resources import MAX_POOL, POOLS
 from sightline_secops.bench.company.roster import HOUR, REGIONS, TEAMS, Actor, draw_address, draw_pod_address
-
-if TYPE_CHECKING:
-    from random import Random
-
-    from numpy.typing import NDArray
-
-    from sightline_secops.bench.company.steps import Step
+from sightline_secops.bench.company.steps import Step
 
 _WORKING = 0.15
 """Somebody with this presence is at work."""

@@ -1,7 +1,5 @@
 """The steps that daily work and attacks are both made of."""
 
-from __future__ import annotations
-
 import json
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple

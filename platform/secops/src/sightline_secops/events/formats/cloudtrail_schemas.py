@@ -3,8 +3,6 @@
 The mapping of OCSF is that of `mappings/markdown/AWS` in https://github.com/ocsf/examples.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the name of a cluster in what AWS, shippers and log stores write beside a record."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,16 +1,9 @@
 """Turns a file's bytes into UTF-8, in small pieces. Compression and encoding are found by content, not by name."""
 
-from __future__ import annotations
-
 import codecs
-import sys
 import zlib
 from collections.abc import Callable, Generator, Iterator
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
+from compression import zstd
 
 PIECE = 1 << 16
 _FIRST_PIECE = 1 << 13
@@ -67,7 +60,7 @@ class Decoder:
             self.taken += len(piece)
             yield piece
 
-    def _decode(self, pieces: Iterator[bytes], layers: int) -> Generator[bytes, None, None]:
+    def _decode(self, pieces: Iterator[bytes], layers: int) -> Generator[bytes]:
         start = b""
         while start in {b"\x1f", b"\xff", b"\xfe"} or _ZSTD[:3].startswith(start):
             piece = next(pieces, b"")

@@ -1,7 +1,5 @@
 """Takes records out of what AWS, Kubernetes, log shippers and log stores wrap them in."""
 
-from __future__ import annotations
-
 import base64
 import io
 import re

@@ -1,7 +1,5 @@
 """Finds the content in the messages of queues, and in the results of log stores."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -3,8 +3,6 @@
 What is read in one step depends only on the bytes from the position on, so a restart continues exactly.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple

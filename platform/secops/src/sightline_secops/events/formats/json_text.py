@@ -1,7 +1,5 @@
 """Finds the end of a JSON value, and loads one, within limits of size and depth."""
 
-from __future__ import annotations
-
 import re
 from itertools import islice
 from typing import Any

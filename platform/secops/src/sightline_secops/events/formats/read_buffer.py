@@ -1,7 +1,5 @@
 """The part of a file that is in memory, and the position in it."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Callable
 

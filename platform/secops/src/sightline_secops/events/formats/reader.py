@@ -1,7 +1,5 @@
 """Reads the records of one file, from any position that it gave before."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol

@@ -3,8 +3,6 @@
 What is in doubt stays closed. If it has an audit record inside, the parser rejects it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from sightline_core.typed_values import mapping, pick, pick_list, pick_text

@@ -1,7 +1,5 @@
 """Remembers which of CloudTrail's files were read. They are many, never change, and have their time in the name."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, insort
 from datetime import UTC, datetime

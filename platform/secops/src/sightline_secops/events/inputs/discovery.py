@@ -1,8 +1,7 @@
 """Finds what there is to read in one input, in order of time."""
 
-from __future__ import annotations
-
 import heapq
+from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
@@ -14,8 +13,6 @@ from sightline_secops.events.inputs.files import File, list_path, show
 from sightline_secops.events.inputs.log_positions import Logs, Track
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_secops.events.inputs.s3 import Bucket
 
 _MAX_LISTED_FILES = 20_000

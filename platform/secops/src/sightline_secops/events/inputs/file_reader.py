@@ -1,7 +1,5 @@
 """Reads one file or pipe, and keeps its track up to date."""
 
-from __future__ import annotations
-
 import copy
 from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING

@@ -1,12 +1,11 @@
 """Files and folders of this machine, and pipes."""
 
-from __future__ import annotations
-
 import io
 import os
 import re
 import select
 import stat
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -16,8 +15,6 @@ from sightline_core.errors import SightlineError
 from sightline_secops.events.formats.decoder import PIECE
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
     from sightline_secops.events.formats.reader import Source
 
 _DOWNLOADING = re.compile(r"\.json\.gz\.[0-9A-Za-z]{8}$")
@@ -77,7 +74,7 @@ class Pipe:
         """Wait until there is something to read, and return whether there is."""
         try:
             return bool(select.select([self._stream], [], [], seconds)[0])
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return True  # it is in memory
 
     def read(self) -> bytes:
@@ -102,7 +99,7 @@ def is_pipe(path: str) -> bool:
     """Return whether a path can be read only once, as that of `<(command)`."""
     try:
         mode = Path(path).stat().st_mode
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return stat.S_ISFIFO(mode) or stat.S_ISSOCK(mode) or (stat.S_ISCHR(mode) and path == "/dev/stdin")
 
@@ -176,7 +173,7 @@ def _list_rotated(path: str) -> Iterator[File]:
 def _describe(path: str, rotated_from: str = "") -> Iterator[File]:
     try:
         status = os.stat(path)  # noqa: PTH116 - a Path for each of a million files is slow
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return
     except OSError:
         yield File(show(path), "", 1, 0, partial(_Opened, path), rotated_from)

@@ -1,9 +1,8 @@
 """Remembers how far each log was read, also when it grows, is renamed, copied and truncated, or compressed."""
 
-from __future__ import annotations
-
 import copy
 import zlib
+from collections.abc import Iterable
 from contextlib import closing, suppress
 from statistics import median_low
 from typing import TYPE_CHECKING
@@ -16,8 +15,6 @@ from sightline_secops.events.formats.reader import Reader
 from sightline_secops.events.parser import parse_linked
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_secops.events.inputs.files import File
 
 _MAX_FORMER_TRACKS = 1000

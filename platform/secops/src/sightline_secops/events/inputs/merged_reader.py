@@ -1,7 +1,5 @@
 """Reads all inputs side by side: always from the file whose events are furthest behind."""
 
-from __future__ import annotations
-
 import heapq
 import io
 import sys

@@ -1,7 +1,5 @@
 """Names actors, so that one person or workload has the same name in every source."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,24 +1,21 @@
 """Reads the fields of records. Errors name the field, never its value, which may be a secret."""
 
-from __future__ import annotations
-
 import hashlib
 import math
 from collections.abc import Mapping
 from datetime import UTC, datetime
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 
 from sightline_core.typed_values import pick
 from sightline_secops.model.events import MAX_TEXT
 
-_T = TypeVar("_T")
 _YEAR_5000_S = 1e11
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-def convert(record: Mapping[str, Any], shape: type[_T], what: str) -> _T:
+def convert[T](record: Mapping[str, Any], shape: type[T], what: str) -> T:
     """Return the fields of a record that `shape` lists.
 
     Raises:
@@ -71,6 +68,6 @@ def derive_id(record: Mapping[str, Any]) -> str:
     """
     try:
         content = msgspec.json.encode(record, order="sorted")
-    except (TypeError, RecursionError, UnicodeError):
+    except TypeError, RecursionError, UnicodeError:
         raise ValueError("the record has no ID, and its content is nested too deeply or is not JSON") from None
     return hashlib.blake2b(content, digest_size=12).hexdigest()

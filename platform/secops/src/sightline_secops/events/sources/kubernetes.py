@@ -1,7 +1,5 @@
 """Parses Kubernetes audit events: https://kubernetes.io/docs/reference/config-api/apiserver-audit.v1/."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

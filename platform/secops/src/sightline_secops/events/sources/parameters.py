@@ -3,8 +3,6 @@
 Only listed names are taken, because the others, such as commands, environments and user data, may hold secrets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice

@@ -1,7 +1,5 @@
 """What a parser returns: an event, and what links it to other records."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any, Final
 

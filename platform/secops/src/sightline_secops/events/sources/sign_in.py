@@ -3,8 +3,6 @@
 https://docs.datadoghq.com/standard-attributes/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Any

@@ -3,8 +3,6 @@
 https://developer.hashicorp.com/vault/docs/audit/schema
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

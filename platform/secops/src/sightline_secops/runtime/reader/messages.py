@@ -1,17 +1,14 @@
 """The messages between the two processes. The first sends `OpenRequest`, then requests; each has one reply."""
 
-from __future__ import annotations
-
 import enum
 import pickle
+from collections.abc import Mapping, Sequence
+from io import BufferedIOBase
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sightline_secops.events.limits import DEFAULT_LIMITS, Limits
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from io import BufferedIOBase
-
     from sightline_secops.events.counts import Counts, Rejected
 
 MAX_REJECTED_RECORDS = 1000

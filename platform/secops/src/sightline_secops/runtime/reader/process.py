@@ -1,7 +1,5 @@
 """Starts the second process where it is of use, and ends it."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

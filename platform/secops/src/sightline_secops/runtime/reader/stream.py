@@ -3,18 +3,15 @@
 That process reads a batch only on request. When no request is open, its position is that of the last batch yielded.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING
 
+from sightline_secops.events.counts import Rejected
 from sightline_secops.events.stream import unpack
+from sightline_secops.model.events import Event
 from sightline_secops.runtime.reader.messages import OpenRequest, Report, Request
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from sightline_secops.events.counts import Rejected
-    from sightline_secops.model.events import Event
     from sightline_secops.runtime.reader.process import ReadingProcess
 
 
@@ -39,7 +36,7 @@ class RemoteStream:
         """See `EventStream`."""
         return self._empty
 
-    def read(self) -> Generator[list[Event], None, None]:
+    def read(self) -> Generator[list[Event]]:
         """See `EventStream`."""
         while True:
             self.read_ahead()

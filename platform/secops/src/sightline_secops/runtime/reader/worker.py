@@ -1,7 +1,5 @@
 """The second process: `python -m sightline_secops.runtime.reader.worker DESCRIPTOR`. It writes no file."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import queue

@@ -4,8 +4,6 @@ OLD and NEW are SBOMs in the JSON of CycloneDX or SPDX, Sigstore bundles with on
 Signatures are not verified. Exit codes: 0 no differences, 1 differences, 2 not compared.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from pathlib import Path
 

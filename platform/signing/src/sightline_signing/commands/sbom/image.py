@@ -4,8 +4,6 @@ IMAGE is a name in a registry, the folder of an OCI layout, or an archive of `do
 SOURCE_DATE_EPOCH, or else of the current commit.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ SOURCE is the folder of an environment, a lock in pip's format, or a wheel. The 
 the SBOM's time is that of SOURCE_DATE_EPOCH, or else of the current commit.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

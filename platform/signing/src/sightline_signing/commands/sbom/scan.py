@@ -4,8 +4,6 @@ Nothing is downloaded without --update. Exit codes: 0 none, 1 vulnerabilities, 2
 current database.
 """
 
-from __future__ import annotations
-
 import os
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,12 +1,11 @@
 """The options and the steps that the commands of `sightline sign` share."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -18,13 +17,9 @@ from sightline_signing.commands._options import json_option, make_password_promp
 from sightline_signing.predicates import name_predicate_type
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
     from sightline_signing.cosign.model import Artifact, Job, Predicate, Signed
     from sightline_signing.cosign.sign_and_verify import Signing
     from sightline_signing.policy.model import Policy
-
-F = TypeVar("F", bound="Callable[..., Any]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +33,7 @@ class Options:
     as_json: bool
 
 
-def signing_options(command: F) -> F:
+def signing_options[F: "Callable[..., Any]"](command: F) -> F:
     """Add the options of `Options` to a command."""
     for option in (
         json_option,

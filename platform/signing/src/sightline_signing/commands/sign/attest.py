@@ -1,7 +1,5 @@
 """Attach a signed attestation, such as provenance or an SBOM, to images or files."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

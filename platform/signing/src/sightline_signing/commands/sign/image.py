@@ -1,7 +1,5 @@
 """Sign images in their registry."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

@@ -1,8 +1,7 @@
 """Sign a release: a manifest of files and images, and each of them."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -11,8 +10,6 @@ import click
 from sightline_signing.commands.sign._signing import Options, sign_artifacts, signing_options
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from sightline_signing.cosign.model import Artifact
     from sightline_signing.policy.model import Policy
 

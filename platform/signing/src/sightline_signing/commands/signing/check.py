@@ -1,7 +1,5 @@
 """Check a policy, and show who may sign what."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """Write a policy to start from, with one signer and one rule."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

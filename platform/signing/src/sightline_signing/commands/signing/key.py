@@ -1,7 +1,5 @@
 """Create a key file, or export the public key of a key."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

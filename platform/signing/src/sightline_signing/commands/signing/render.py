@@ -1,7 +1,5 @@
 """Render the admission policies, their monitors, the lines for CI, and a private Sigstore."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Write the trust file of a Sigstore instance."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

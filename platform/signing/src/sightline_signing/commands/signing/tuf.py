@@ -1,7 +1,5 @@
 """Create or renew the TUF repository of a private Sigstore in FOLDER, with its keys in AWS KMS."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

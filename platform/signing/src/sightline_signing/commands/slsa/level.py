@@ -4,8 +4,6 @@ Evidence is read next to the file, in the image's registry, and in --evidence. E
 minimum or revoked, 2 not checked.
 """
 
-from __future__ import annotations
-
 import os
 from datetime import UTC, datetime
 from pathlib import Path

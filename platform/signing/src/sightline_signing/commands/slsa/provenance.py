@@ -3,8 +3,6 @@
 In GitHub Actions and GitLab CI it describes the job. Elsewhere it describes the git checkout.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@ A and B are files, folders, OCI layouts or folders of releases. In wheels, tar a
 compared: content, mode, owner, time and order. Exit codes: 0 equal, 1 different, 2 not compared.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from pathlib import Path
 

@@ -4,8 +4,6 @@ The bundles of FILE are FILE.sigstore.json, FILE.*.sigstore.json and what `gh at
 Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

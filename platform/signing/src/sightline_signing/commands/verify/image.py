@@ -4,8 +4,6 @@ If all are verified, a pipe or a file gets REPOSITORY@DIGEST of each. Use that f
 Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
-from __future__ import annotations
-
 import os
 from datetime import UTC, datetime
 from pathlib import Path

@@ -5,8 +5,6 @@ signed: give --version, or set `min_version` or `max_age` in the policy.
 Exit codes: 0 verified, 1 refused, 2 not checked.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The shell scripts of an instance: three for its operator, and those of the jobs."""
 
-from __future__ import annotations
-
 import re
 from importlib.resources import files
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Rules about the auth method, the role and the policies."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 

@@ -1,7 +1,5 @@
 """Rules about the token review: Vault has tokens verified by the API server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.rules import rule

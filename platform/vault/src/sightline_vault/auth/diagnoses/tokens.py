@@ -1,7 +1,5 @@
 """Rules about the token."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections.abc import Iterator
 

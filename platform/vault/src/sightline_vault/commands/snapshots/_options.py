@@ -1,9 +1,8 @@
 """Options of the snapshot commands."""
 
-from __future__ import annotations
-
 import sys
 import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,16 +15,14 @@ from sightline_core.files import read_bytes
 from sightline_core.installation import require_extra
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.model.derived_names import SIGNER_FILE, SPEC_FILE, Naming
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
     from sightline_core.console import Console
     from sightline_signing.key_files import FileSigner, FileVerifier
     from sightline_vault.client import VaultClient
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.model import VaultClusterSpec
     from sightline_vault.snapshots.manifest import Manifest
     from sightline_vault.snapshots.sealed_data import Kms
     from sightline_vault.snapshots.store import Store

@@ -3,8 +3,6 @@
 Exit code 1 if it fails.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

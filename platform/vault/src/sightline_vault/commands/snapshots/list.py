@@ -3,10 +3,9 @@
 Exit code 3 if there is none.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 from itertools import islice
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -18,8 +17,6 @@ from sightline_vault.commands._options import json_option, load_spec, spec_argum
 from sightline_vault.commands.snapshots import _options as options
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from sightline_vault.snapshots.catalogue import Entry
 
 _TIME = click.DateTime(["%Y-%m-%d", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M:%SZ"])

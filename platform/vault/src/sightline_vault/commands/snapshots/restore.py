@@ -4,8 +4,6 @@ SNAPSHOT is a key from `sightline vault snapshot list`, `newest`, or a file with
 --confirm it only shows what would be done. Exit code 1 if the snapshot or the name is wrong.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 It is verified before and after. Exit code 1 if it was stored incorrectly.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -17,9 +15,9 @@ from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options
 from sightline_vault.commands._options import json_option, load_spec, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
+from sightline_vault.model.cluster import Snapshots
 
 if TYPE_CHECKING:
-    from sightline_vault.model.cluster import Snapshots
     from sightline_vault.snapshots.store import Store
     from sightline_vault.snapshots.take import TakenSnapshot
 
@@ -121,7 +119,7 @@ def _name_author(role: str | None) -> str:
 
     try:
         user = role or getpass.getuser()
-    except (KeyError, OSError):
+    except KeyError, OSError:
         # The user of a pod need not be in /etc/passwd.
         user = f"uid-{os.getuid()}"
     return f"{user}@{socket.gethostname()}"

@@ -4,8 +4,6 @@ Checks structure, checksums, the sealed checksum (by KMS) and the signed manifes
 with their manifests beside them, keys in the bucket, or `newest`. Exit code 1 if one is corrupt.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """The providers: one for each kind of object."""
 
-from __future__ import annotations
-
 from sightline_vault.configuration.providers.auth import AuthConfigs, AuthMethods, Roles
 from sightline_vault.configuration.providers.engines import PkiRoles, PkiRoots, TransitKeys
 from sightline_vault.configuration.providers.mounts import MountConfigs, Mounts

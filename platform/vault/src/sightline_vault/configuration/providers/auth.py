@@ -1,7 +1,5 @@
 """The auth method of each Kubernetes cluster, its configuration and its roles."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Objects inside of secrets engines: the root certificates and roles of PKI, and the keys of transit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

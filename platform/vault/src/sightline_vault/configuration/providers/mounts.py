@@ -1,7 +1,6 @@
 """Secrets engines and their `config` endpoints, and what auth methods have in common with them."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, VAULT, parse_seconds, seconds_or_text
@@ -16,8 +15,6 @@ from sightline_vault.configuration.provider_base import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_vault.model.cluster import Mount
 
 CLEAR: dict[str, Any] = {

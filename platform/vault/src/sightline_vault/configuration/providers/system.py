@@ -1,7 +1,5 @@
 """Objects that belong to no mount: audit devices, autopilot, policies and quotas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Rules about the permissions of service accounts, tokens and policies."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Rules about replicas, disruption budgets, nodes, zones and updates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from sightline_core.quantities import count_of

@@ -1,7 +1,5 @@
 """Rules about the servers' configuration: syntax, memory locking, dev mode, exposed endpoints and metrics."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

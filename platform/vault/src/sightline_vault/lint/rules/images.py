@@ -1,7 +1,5 @@
 """Rules about releases of the image that do not start without a setting."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

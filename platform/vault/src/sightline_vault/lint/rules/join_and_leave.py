@@ -1,7 +1,5 @@
 """Rules about joining the cluster, and about removing dead servers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Rules about the network policies of the servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 The result of a probe in each state is predicted as `sys/health` (http/sys_health.go) computes it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Rules about auto-unseal: its configuration and credentials, and the policies, rotation and deletion of KMS keys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Rules about the Services of the servers: their DNS names, the leader's Service, and access from outside."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

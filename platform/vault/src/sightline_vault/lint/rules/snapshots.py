@@ -1,7 +1,5 @@
 """Rules about the snapshot job, its schedule and the bucket."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity

@@ -1,7 +1,5 @@
 """Rules about the memory and the volumes of the servers, and the audit devices that write to them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Rules about TLS: listeners and the proxies they trust, certificates, and clients that do not verify them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ identified by its inode and its first bytes. A rotated log is read to its end be
 exists, Vault has closed the old one.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import zlib
@@ -95,7 +93,7 @@ class Follower:
             return  # the first run, or the position is not saved (such as with /dev/null)
         try:
             saved = Position(**json.loads(self._state.read_text(encoding="utf-8")))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             return
         for path in self._all():
             file = path.open("rb")

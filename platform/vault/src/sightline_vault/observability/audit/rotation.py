@@ -4,8 +4,6 @@ The log is renamed, and SIGHUP makes Vault open a new one. Until then, Vault wri
 https://developer.hashicorp.com/vault/docs/audit/file
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterable
 from pathlib import Path

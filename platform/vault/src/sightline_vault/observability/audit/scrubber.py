@@ -6,8 +6,6 @@ and the keys of data. Of other fields, only the number is kept. With a key, a re
 hashes of the hidden names, risky switches, and those error messages that are fixed texts.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
@@ -34,7 +32,7 @@ class Scrubber:
         """Return the record for a line of an audit log. The line may have any content."""
         try:
             event = json.loads(line)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             event = None
         return self.event(event if isinstance(event, dict) else {})
 

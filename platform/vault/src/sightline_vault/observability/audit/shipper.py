@@ -1,26 +1,21 @@
 """Ships an audit log without secrets to standard output, a file or Datadog's log intake, and saves the position."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, Protocol
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
-from sightline_vault.observability.audit.follower import CHUNK
+from sightline_vault.observability.audit.follower import CHUNK, Follower
 from sightline_vault.observability.audit.rotation import used_percent
 from sightline_vault.observability.audit.vocabulary import HIDDEN
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.observability.audit.follower import Follower
     from sightline_vault.observability.audit.scrubber import Scrubber
 
 MAX_RECORDS = 1000

@@ -3,8 +3,6 @@
 A form is a function that returns its argument if it is valid, else None.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable

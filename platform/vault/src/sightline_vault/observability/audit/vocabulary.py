@@ -3,19 +3,16 @@
 The spec is in a repository, so its names are not secret. Any other text from users may be.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import re
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
 from importlib import resources
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
     from sightline_vault.model.cluster import VaultClusterSpec
 
 HIDDEN = "*"

@@ -1,17 +1,13 @@
 """The monitors of a cluster. The functions that define them take the scope of the queries: `env:prod,service:vault`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import RunbookMonitor
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability.monitors.data import watch_audit, watch_leases, watch_snapshots
 from sightline_vault.observability.monitors.servers import watch_keys, watch_raft, watch_servers
-
-if TYPE_CHECKING:
-    from sightline_datadog.monitors import RunbookMonitor
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 
 def list_monitors(spec: VaultClusterSpec) -> list[RunbookMonitor]:

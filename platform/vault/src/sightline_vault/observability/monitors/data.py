@@ -1,7 +1,5 @@
 """Monitors for the data of a cluster: audit logs, leases and tokens, snapshots and restore drills."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sightline_datadog.monitors import RunbookMonitor, build_check_query

@@ -1,7 +1,5 @@
 """Monitors for the availability of the servers: their health, Raft, the seal and the certificates."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

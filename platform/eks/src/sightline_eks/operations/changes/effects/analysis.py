@@ -1,14 +1,15 @@
 """Collects the effects of a change on each environment, for `diff`, `render`, `check` and `plan`."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.typed_values import dig, items, mapping, pick, pick_text
 from sightline_eks.infrastructure.names import CLUSTER
 from sightline_eks.model.amis import judge_alias
+from sightline_eks.model.component import Json
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.operations.changes.effects import facts
 from sightline_eks.operations.changes.effects.applications import (
     list_application_effects,
@@ -16,7 +17,7 @@ from sightline_eks.operations.changes.effects.applications import (
     list_others,
     read_own_sources,
 )
-from sightline_eks.operations.changes.effects.comparison import Comparison, read_pin
+from sightline_eks.operations.changes.effects.comparison import ApplicationReader, Comparison, read_pin
 from sightline_eks.operations.changes.effects.components import NODES, list_component_effects
 from sightline_eks.operations.changes.effects.history import History
 from sightline_eks.operations.changes.effects.hub import list_hub_effects
@@ -25,14 +26,6 @@ from sightline_eks.operations.changes.effects.stack import list_stack_effects, r
 from sightline_eks.operations.changes.file_diff import parse_template
 from sightline_eks.operations.rendered_files import READ_SUFFIXES, Rendering, list_environments, read_folder
 from sightline_eks.render.files import SUMMARY, TEMPLATE, render_kubernetes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_eks.operations.changes.effects.comparison import ApplicationReader
 
 
 def list_effects(fleet: Fleet, names: Sequence[str], comparison: Comparison, outputs: Path) -> dict[str, list[Effect]]:

@@ -1,18 +1,12 @@
 """Compares the objects of an application at two revisions: its images, its Jobs, and the pods that restart."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import HOOKS, is_autoscaled
 from sightline_eks.operations.rendered_files import walk
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_kube.manifests import Manifest
+from sightline_kube.manifests import Manifest
 
 _WORKLOADS = {"Deployment", "StatefulSet", "DaemonSet", "Rollout"}
 _JOBS = {"Job", "CronJob", "ScaledJob"}

@@ -1,30 +1,24 @@
 """The effects of a change on each application, and on each own add-on with a folder."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.typed_values import dig, mapping, pick, pick_list, pick_text
 from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS
 from sightline_eks.gitops.sources import DESCRIPTION, NO_REVISION
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.spec import Application
 from sightline_eks.operations.changes.effects import facts
-from sightline_eks.operations.changes.effects.application_objects import compare_objects
-from sightline_eks.operations.changes.effects.comparison import read_pin
-from sightline_eks.operations.changes.effects.model import ApplicationChange, Impact, Source
+from sightline_eks.operations.changes.effects.application_objects import ChangedObject, compare_objects
+from sightline_eks.operations.changes.effects.comparison import Comparison, read_pin
+from sightline_eks.operations.changes.effects.model import ApplicationChange, Effect, Impact, Source
+from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import SUMMARY
+from sightline_kube.manifests import Manifest
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_eks.checks.applications.reader import Contents
-    from sightline_eks.model.fleet import Environment
-    from sightline_eks.operations.changes.effects.application_objects import ChangedObject
-    from sightline_eks.operations.changes.effects.comparison import Comparison
-    from sightline_eks.operations.changes.effects.model import Effect
-    from sightline_eks.operations.rendered_files import Rendering
-    from sightline_kube.manifests import Manifest
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,23 +1,19 @@
 """The rendered folder before and after a change, and what each cluster runs of it."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.typed_values import pick_text
-from sightline_eks.model.spec import PINNED
+from sightline_eks.model.fleet import Environment
+from sightline_eks.model.spec import PINNED, Application
 from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
     from sightline_eks.checks.applications.reader import Contents
-    from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.spec import Application
 
-    ApplicationReader = Callable[[Environment, Sequence[Application]], Mapping[Application, Contents]]
+type ApplicationReader = Callable[[Environment, Sequence[Application]], Mapping[Application, Contents]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,23 +1,17 @@
 """The effects of changing what Argo CD applies to a cluster."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterator
+from typing import Any
 
 from sightline_core.plan.changes import Action
 from sightline_core.typed_values import items, mapping, pick, pick_list
 from sightline_eks.operations.changes.effects import facts
+from sightline_eks.operations.changes.effects.model import Effect
 from sightline_eks.operations.changes.effects.vault import VAULT_VALUES, list_vault_effects
 from sightline_eks.operations.changes.file_diff import compare_files
-from sightline_eks.operations.rendered_files import read_numbers
+from sightline_eks.operations.changes.template_diff import ObjectChange
+from sightline_eks.operations.rendered_files import Rendering, read_numbers
 from sightline_eks.render.files import SUMMARY
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from sightline_eks.operations.changes.effects.model import Effect
-    from sightline_eks.operations.changes.template_diff import ObjectChange
-    from sightline_eks.operations.rendered_files import Rendering
 
 NODES = "kubernetes/karpenter/manifests/nodes.yaml"
 

@@ -1,7 +1,5 @@
 """Every effect that a change can have, with the source of the fact. The other modules only decide which apply."""
 
-from __future__ import annotations
-
 from sightline_eks.model.argocd import AUTOSCALED
 from sightline_eks.operations.changes.effects.model import Fact, Impact
 

@@ -1,27 +1,19 @@
 """Compares the rendered folder with that of the merge base, so that CI fails a change that cannot be deployed."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
+from sightline_eks.model.fleet import Fleet
 from sightline_eks.operations.changes.effects.analysis import list_effects, list_findings
-from sightline_eks.operations.changes.effects.comparison import Comparison
+from sightline_eks.operations.changes.effects.comparison import ApplicationReader, Comparison
 from sightline_eks.operations.changes.effects.history import ALLOW_TRAILER, TARGET_VARIABLES, History
-from sightline_eks.operations.changes.effects.model import Impact
+from sightline_eks.operations.changes.effects.model import Effect, Impact
 from sightline_eks.operations.changes.effects.printer import format_effects
 from sightline_eks.operations.rendered_files import read_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_eks.model.fleet import Fleet
-    from sightline_eks.operations.changes.effects.comparison import ApplicationReader
-    from sightline_eks.operations.changes.effects.model import Effect
 
 NOT_COMPARED = Code(
     "EKS073",

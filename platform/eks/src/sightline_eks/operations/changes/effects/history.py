@@ -1,18 +1,13 @@
 """Reads the rendered folder as it is at other commits: the merge base, and each environment's `revision`."""
 
-from __future__ import annotations
-
 import io
 import tarfile
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from pathlib import Path
 
 from sightline_core.git import query_git, run_git
 from sightline_eks.operations.rendered_files import READ_SUFFIXES
 from sightline_eks.render.digests import normalise_newlines
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 ALLOW_TRAILER = "Sightline-Allow"
 TARGET_VARIABLES = ("GITHUB_BASE_REF", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME")

@@ -1,25 +1,18 @@
 """The effects of a change on the link between a cluster and its hub."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
 
 from sightline_core.typed_values import dig, mapping, pick
 from sightline_eks.gitops.owner_files import GITOPS
+from sightline_eks.model.component import Json
 from sightline_eks.model.external_hub import OWNERS_FOLDER
+from sightline_eks.model.fleet import Environment, Fleet
 from sightline_eks.operations.changes.effects import facts
-from sightline_eks.operations.changes.effects.comparison import read_pin
+from sightline_eks.operations.changes.effects.comparison import Comparison, read_pin
+from sightline_eks.operations.changes.effects.model import Effect
 from sightline_eks.operations.changes.effects.vault import VAULT_SPEC
 from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import SUMMARY
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_eks.operations.changes.effects.comparison import Comparison
-    from sightline_eks.operations.changes.effects.model import Effect
 
 _AGENT = "kubernetes/argocd-agent/manifests/agent.yaml"
 _PRINCIPAL = "kubernetes/argocd-agent/manifests/principal.yaml"

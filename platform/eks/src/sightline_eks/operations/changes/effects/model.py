@@ -1,7 +1,5 @@
 """The effect of a change, and the fact about AWS, Kubernetes or an add-on from which it follows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING

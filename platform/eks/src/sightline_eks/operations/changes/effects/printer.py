@@ -1,18 +1,14 @@
 """Formats effects, as text and as JSON."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
-from sightline_eks.operations.changes.effects.model import Impact
+from sightline_eks.operations.changes.effects.model import ApplicationChange, Effect, Impact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from sightline_eks.model.component import Json
-    from sightline_eks.operations.changes.effects.model import ApplicationChange, Effect
 
 _WIDTH = max(map(len, Impact)) + 2
 

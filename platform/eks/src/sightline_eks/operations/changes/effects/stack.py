@@ -1,27 +1,20 @@
 """The effects of updating a stack."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of
 from sightline_core.typed_values import mapping, pick, pick_list, pick_text
 from sightline_eks.infrastructure.names import CLUSTER
-from sightline_eks.model.component import SYSTEM_NODES
+from sightline_eks.model.component import SYSTEM_NODES, Json
+from sightline_eks.model.fleet import Environment
 from sightline_eks.operations.changes.effects import facts
 from sightline_eks.operations.changes.effects.model import Effect, Fact, Impact
-from sightline_eks.operations.changes.template_diff import compare_templates
+from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates
 from sightline_eks.operations.changes.version_steps import check_version_steps
 from sightline_eks.operations.rendered_files import read_numbers, walk
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_eks.model.component import Json
-    from sightline_eks.model.fleet import Environment
-    from sightline_eks.operations.changes.template_diff import ObjectChange
 
 _PERMANENT = {"AWS::EC2::VPC", "AWS::EKS::Cluster"}
 _NODE_PROPERTIES = {"LaunchTemplate", "Version", "ReleaseVersion"}

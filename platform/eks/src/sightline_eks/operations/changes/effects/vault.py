@@ -1,18 +1,12 @@
 """The effects of changing the Vault that runs in the hub."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.typed_values import pick_list, pick_text
 from sightline_eks.operations.changes.effects import facts
-from sightline_eks.operations.rendered_files import read_numbers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_eks.operations.changes.effects.model import Effect
-    from sightline_eks.operations.rendered_files import Rendering
+from sightline_eks.operations.changes.effects.model import Effect
+from sightline_eks.operations.rendered_files import Rendering, read_numbers
 
 VAULT_VALUES = "kubernetes/vault/values.yaml"
 VAULT_SPEC = "vault/cluster.yaml"
