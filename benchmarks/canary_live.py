@@ -31,14 +31,13 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.support.servers import program
-from tests.support.servers.json_requests import ask
-from tests.support.servers.process import Server
-
 from sightline_catalog.store import PRODUCTS
 from sightline_core.errors import SightlineError
 from sightline_demo.context import command, module
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
+from tests.support.servers import program
+from tests.support.servers.json_requests import ask
+from tests.support.servers.process import Server
 
 SPECS = str(Path(__file__).resolve().parents[1] / "slo/specs/shop")
 STABLE, NEW = "1.0.0", "1.1.0"

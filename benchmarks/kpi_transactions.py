@@ -29,12 +29,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from sqlalchemy import Engine, create_engine, text
 from sqlalchemy.exc import DBAPIError
-from tests.support.intakes import LocalBackend, serve_backend
-from tests.support.postgres import fresh_database, postgres_server
 
 from sightline_core.loopback import without_vendor_env
 from sightline_service.kpis import SqlKpiStore, start_kpis
 from sightline_telemetry import Telemetry, configure_from_env, declare_kpi, span
+from tests.support.intakes import LocalBackend, serve_backend
+from tests.support.postgres import fresh_database, postgres_server
 
 TARGET = 0.85
 WRITERS = 16

@@ -107,7 +107,7 @@ def main() -> None:
 
 def _measure_people(folder: Path, count: int, events: int, seed: int) -> None:
     detector = Detector(Settings())
-    for batch in generate(seed, events=events, episodes="none").batches():
+    for batch in generate(seed, events=events, attacks=()).batches():
         detector.observe(batch)
     learned = read_state(detector.snapshot())
     memory = learned.memory

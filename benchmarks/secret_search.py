@@ -18,13 +18,12 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.compliance.development.secret_examples import HARMLESS, SECRETS, fill
-
 from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import decode
 from sightline_compliance.collectors.development.secret_scanner import find_secrets
 from sightline_compliance.project.development_spec import Development
 from sightline_compliance.project.model import Project
+from tests.compliance.development.secret_examples import HARMLESS, SECRETS, fill
 
 SEEDS = range(10)
 Places = set[tuple[str, int]]

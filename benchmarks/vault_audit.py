@@ -17,11 +17,10 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.vault.observability.events import events, scrubber, secrets
-
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.observability.audit.follower import Follower
 from sightline_vault.observability.audit.shipper import DENIED, Lines, Shipper, count_events
+from tests.vault.observability.events import events, scrubber, secrets
 
 MAXRSS_PER_MB = 1024 * 1024 if sys.platform == "darwin" else 1024
 WANTED_PER_S = 2000

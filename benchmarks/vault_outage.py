@@ -15,13 +15,12 @@ from sightline_vault.testing import Render
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from sightline_vault.model import read_spec_file
+from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers import program
 from tests.support.servers.background_writers import Writers, lost, writing
 from tests.support.servers.moto import moto
 from tests.support.servers.vault_cluster import VaultCluster, plain, vault_cluster
-
-from sightline_vault.model import read_spec_file
-from sightline_vault.testing import KmsSeal, by_model
 
 HUB = Path(__file__).resolve().parents[1] / "platform" / "vault" / "clusters" / "hub.yaml"
 

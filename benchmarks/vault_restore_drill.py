@@ -16,11 +16,10 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from sightline_vault.render.yaml_format import spec_text
 from tests.support.servers import program
 from tests.support.servers.moto import moto
 from tests.vault.snapshots.estates import Estate, estate
-
-from sightline_vault.render.yaml_format import spec_text
 
 CHUNK = 300_000
 

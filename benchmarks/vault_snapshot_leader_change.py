@@ -14,17 +14,16 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.support.servers import program
-from tests.support.servers.moto import CREDENTIALS, moto
-from tests.support.servers.vault_cluster import VaultCluster, vault_cluster
-from tests.vault.snapshots.leader_change import Changing
-
 from sightline_datadog.clock import utc_now
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.snapshots.aws import AwsKms
 from sightline_vault.snapshots.take import EVERY_SECOND, Job, take
 from sightline_vault.snapshots.verification import check
 from sightline_vault.testing import KmsSeal
+from tests.support.servers import program
+from tests.support.servers.moto import CREDENTIALS, moto
+from tests.support.servers.vault_cluster import VaultCluster, vault_cluster
+from tests.vault.snapshots.leader_change import Changing
 
 
 def main(rounds: int, kill_each: int) -> None:

@@ -60,9 +60,8 @@ def write(path: Path, megabytes: int) -> None:
 
 
 def check(path: Path) -> None:
-    from tests.vault.snapshots.files import FakeKms
-
     from sightline_vault.snapshots import verification
+    from tests.vault.snapshots.files import FakeKms
 
     assert verification.check(verification.read_pieces(path), "here", kms=FakeKms()).ok
 

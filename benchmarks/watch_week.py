@@ -18,9 +18,6 @@ from typing import Any
 import psutil
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from tests.investigation.watch.conftest import store_faults
-from tests.local.kit import Clock, running
-
 from sightline_datadog.transport_protocol import Answer, Transport
 from sightline_investigation.alert_groups import Alert, Group
 from sightline_investigation.watch.command import Loop
@@ -29,6 +26,8 @@ from sightline_investigation.watch.receivers import open_url
 from sightline_investigation.watch.sources import DatadogSource
 from sightline_investigation.watch.state_folder import STATE, StateFolder
 from sightline_investigation.watch.watcher import connect
+from tests.investigation.watch.conftest import store_faults
+from tests.local.kit import Clock, running
 
 DAY_S, CYCLE_S, OUTAGE_S, POLL_S = 86_400, 7200, 1200, 30
 QUERY = "sum(last_5m):sum:trace.flask.request.errors{service:web,env:prod} by {pod_name}.as_count() > 5"

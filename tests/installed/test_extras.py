@@ -24,8 +24,7 @@ EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
 BRINGS = {
     "base": {""},
     **{extra: {"", "service", extra} for extra in ("browser", "ddtrace", "load", "otel", "postgres")},
-    "demo": {"", *EXTRAS}
-    - {"baselines", "compliance", "eks", "kafka", "postgres", "sbom", "sigma", "signing", "vault"},
+    "demo": {"", *EXTRAS} - {"compliance", "eks", "kafka", "postgres", "sbom", "sigma", "signing", "vault"},
     "eks": {"", "eks", "vault"},
     # Quix Streams brings cryptography, which is all that `secops` lacks to verify a snapshot.
     "kafka": {"", "secops", "kafka", "vault"},

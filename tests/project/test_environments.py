@@ -51,7 +51,7 @@ def test_variables_give_numbers_booleans_durations_and_no_handle(cli):
     assert "last_1d" in staging["billing-availability-traffic"]["query"]
     fast = staging["billing-availability-page-fast"]
     assert (fast["priority"], fast["options"]["renotify_interval"]) == (4, 4)
-    editor = jsonschema.Draft202012Validator(json.loads(cli("slo schema").out))
+    editor = jsonschema.Draft202012Validator(json.loads(cli("schema slo --json-schema").out))
     assert editor.is_valid(yaml.safe_load(Path("slos/a.yaml").read_text()))
     assert not editor.is_valid(yaml.safe_load(SLO.replace("99.9", "high")))
     cli("check --strict")

@@ -73,7 +73,7 @@ def test_a_spec_of_the_same_name_is_no_project_and_a_project_no_spec(cli):
     assert "1 SLO" in cli("slo validate .").text
     Path("sightline.yaml").rename("billing.yaml")
     write_project("slos: .")
-    assert "1 SLO in 1 file" in cli("slo check .").text
+    assert "1 SLO in 1 file" in cli("slo validate .").text
 
 
 @pytest.mark.slow

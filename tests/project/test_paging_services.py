@@ -80,7 +80,7 @@ def test_only_services_whose_outage_pages_elsewhere_get_tickets(cli):
         availability["expect_traffic"]
         == yaml.safe_load(Path("slos/edge.yaml").read_text())["slos"][0]["expect_traffic"]
     )
-    cli("slo check slos/deep.yaml")
+    cli("slo validate slos/deep.yaml")
     paging = re.sub(r"none(, ticket: .*)  # with pages: (.*)", r"\2\1", spec.read_text())
     spec.write_text(paging.replace("disable: true", "disable: false"))
     cli("check --strict")

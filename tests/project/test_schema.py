@@ -54,9 +54,8 @@ def test_an_editor_accepts_a_real_file_and_refuses_an_unknown_field(cli, name):
     assert not editor.is_valid(example | {"unknown": 1})
 
 
-def test_the_released_schemas_are_those_of_their_kinds(cli):
+def test_the_default_schema_is_that_of_the_project(cli):
     assert cli("schema").out == cli("schema project --json-schema").out
-    assert json.loads(cli("slo schema").out) == json.loads(cli("schema slo --json-schema").out)
 
 
 def test_a_section(cli):

@@ -14,43 +14,43 @@ from unittest import mock
 
 import msgspec
 
-from sightline_aws.reading import read_needs
-from sightline_compliance.collecting.development.github import connect
-from sightline_compliance.collecting.operations.access import read_review
-from sightline_compliance.project.loading import load_configuration
+from sightline_aws.reader import read_needs
+from sightline_compliance.collectors.development.github import connect
+from sightline_compliance.collectors.operations.access import read_review
 from sightline_compliance.project.model import Project
-from sightline_compliance.project.values import parse_time
+from sightline_compliance.project.time_values import parse_time
+from sightline_compliance.project_loader import load_configuration
 from sightline_core.project.reader import read_project
 from sightline_core.time_options import MAX_TIME_MS
 from sightline_drills.spec import read_drills
-from sightline_eks.assembly import components_of
-from sightline_eks.loading import load
+from sightline_eks.component_registry import components_of
+from sightline_eks.loader import load
 from sightline_investigation.watch.model import State as WatcherState
 from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
-from sightline_local.reads.runs import find_run
+from sightline_local.reads.journey_runs import find_run
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.store import Store
 from sightline_local.web.reported_changes import find_reported_changes
 from sightline_secops.detection.snapshots import read_state
-from sightline_secops.running.findings import list_ids, read_finding
-from sightline_secops.running.journal import Journal
-from sightline_secops.running.state import open_state
+from sightline_secops.runtime.feedback_journal import Journal
+from sightline_secops.runtime.finding_store import list_ids, read_finding
+from sightline_secops.runtime.state import open_state
 from sightline_service.background import Background
-from sightline_signing.policy.loading import load_policy
+from sightline_signing.policy.loader import load_policy
 from sightline_signing.release.manifest import parse_manifest
 from sightline_synthetics.delivery.items import State
 from sightline_synthetics.delivery.spool import Spool
 from sightline_synthetics.load.baseline import read_baseline
-from sightline_synthetics.load.ledger import add_up
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.probes.loading import load_probes
+from sightline_synthetics.load.visit_ledger import add_up
+from sightline_synthetics.probes.loader import load_probes
+from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.maintenance import load_maintenance
-from sightline_synthetics.schedule.storage import Storage, parse_url
+from sightline_synthetics.schedule.slot_table import Ledger
 from tests.released.releases import list_earlier
 from tests.released.scopes import read_scope
 from tests.support import service
@@ -211,7 +211,7 @@ def _read_journeys():
             "slots": Ledger(storage).list_slots(),
             "heartbeat": {"last": beats.last_beat("backup"), "since": beats.watched_since("backup")},
             "items": spool.list_items(list(State)),
-            "standings": spool.list_standings(),
+            "standings": spool.list_health_records(),
             "tallies": spool.count(),
             "ledger": add_up(Path("ledger.jsonl").read_text().splitlines()),
         }

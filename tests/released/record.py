@@ -37,8 +37,9 @@ def record(folder, parts):
 
 
 def remove_unchanged(folder):
-    """Delete the files that equal those of the release before."""
-    for file in filter(Path.is_file, list(folder.rglob("*"))):
+    """Delete the data that equals that of the release before."""
+    files = [file for part in ("inputs", "stored", "contents") for file in (folder / part).rglob("*")]
+    for file in filter(Path.is_file, files):
         earlier = find_file(list_earlier(folder)[-1], file.relative_to(folder))
         if earlier and earlier.read_bytes() == file.read_bytes():
             file.unlink()

@@ -5,6 +5,8 @@ from pathlib import Path
 HERE = Path(__file__).parent
 COMMITS = ("862d970", "5abf7925", "d3369c5d", "23fcf26c", "b2428af7", "33395463")
 FOLDERS = (HERE, *(HERE / commit for commit in COMMITS[1:]))
+LATEST = FOLDERS[-1]
+"""The only release with a record of its names and outputs. All releases have their stored data."""
 
 
 def list_earlier(release):

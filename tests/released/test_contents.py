@@ -41,6 +41,36 @@ def test_stored_data_is_read_whole(release, file):
     assert list(list_differences(recorded, read(file.stem, release))) == []
 
 
+EXIT_CODES = {
+    "verify blob signed/release/shop.txt --policy signed/signing.yaml --offline": 0,
+    "verify blob pod.yaml --policy signed/signing.yaml --offline": 1,
+    "verify release signed/release --version 1.2.0 --policy signed/signing.yaml --offline": 0,
+    "slsa level signed/release/shop.txt --policy signed/signing.yaml --offline": 0,
+    "compliance verify --config compliance/compliance.yaml": 0,
+    "compliance status iso27001:A.5.24 --config compliance/compliance.yaml": 1,
+    "compliance diff --config compliance/compliance.yaml": 1,
+    "secops explain user/ada": 0,
+    "secops replay trail.jsonl --state secops-state": 3,
+    "secops feedback list --all": 0,
+    "journeys slots --state runner": 0,
+    "journeys spool --state runner": 1,
+    "load ledger ledger.jsonl": 0,
+}
+"""The second run of the evidence has a failed check, the detector has seen the log, and the spool has unsent items."""
+
+
+@each_release
+def test_signatures_and_evidence_verify_and_commands_open_the_stored_states(release, monkeypatch):
+    from sightline_compliance.commands import _options
+    from sightline_compliance.project.time_values import parse_time
+    from sightline_core.cli import run
+    from tests.released.read_stored import AT, unpacked
+
+    monkeypatch.setattr(_options, "read_clock", lambda: parse_time(AT))
+    with unpacked(release):
+        assert {command: run(command.split()) for command in EXIT_CODES} == EXIT_CODES
+
+
 @each_release
 def test_the_backend_serves_each_kind_of_stored_object(release):
     from tests.local.kit import running

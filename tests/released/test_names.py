@@ -1,4 +1,4 @@
-"""What a release offered is offered still: commands, options, routes, variables, codes and Python names."""
+"""What the latest release offered is offered still: commands, options, routes, variables, codes and Python names."""
 
 import json
 import subprocess
@@ -10,14 +10,10 @@ import click
 import pytest
 
 from sightline_core.cli import sightline
-from sightline_telemetry import signals
 from tests.released.record_commands import arguments, below, required
+from tests.released.releases import HERE, LATEST
 
-HERE = Path(__file__).parent
-COMMANDS: list[tuple[str, dict[str, Any]]] = [
-    command for file in sorted(HERE.rglob("commands.json")) for command in json.loads(file.read_text()).items()
-]
-IMPORTING = "import pkgutil, sys; [pkgutil.resolve_name(name) for name in sys.argv[1:]]"
+COMMANDS = list(json.loads((LATEST / "commands.json").read_text()).items())
 
 
 def find(words: str) -> tuple[click.Command, click.Context]:
@@ -54,25 +50,8 @@ def test_a_released_command_accepts_its_arguments(words: str, released: dict[str
 
 
 @pytest.mark.slow
-def test_each_documented_name_is_importable(tmp_path: Path) -> None:
-    """Also outside of a checkout, where there are no tests to import."""
-    lines = (HERE / "python_names.txt").read_text().splitlines()
-    names = [line.split()[0] for line in lines if not line.startswith("#")]
-    done = subprocess.run(
-        [sys.executable, "-I", "-c", IMPORTING, *names], cwd=tmp_path, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stderr
-
-
-def test_learnt_is_the_former_name_of_runtime_values() -> None:
-    assert isinstance(signals.HTTP_REQUESTS.attributes["http.route"], signals.Learnt)
-    assert signals.Instrument("a", "1", "counter", "", {"city": signals.Learnt(limit=7)}).max_series == 7
-
-
-@pytest.mark.slow
 def test_python_names_accept_their_released_arguments(tmp_path: Path) -> None:
-    records = [*HERE.rglob("python.txt"), *HERE.rglob("python_samples.txt")]
-    command = [sys.executable, "-I", HERE / "record_python.py", *records]
+    command = [sys.executable, "-I", HERE / "record_python.py", LATEST / "python.txt"]
     assert subprocess.check_output(command, cwd=tmp_path, text=True).splitlines() == []
 
 
@@ -81,6 +60,6 @@ def test_python_names_accept_their_released_arguments(tmp_path: Path) -> None:
 def test_no_listed_name_is_gone(name: str) -> None:
     from tests.released.record_names import LISTS
 
-    released = {line for file in HERE.glob(f"*/{name}") for line in file.read_text().splitlines()}
+    released = set((LATEST / name).read_text().splitlines())
     assert released
     assert released - LISTS[name]() == set()

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests.released.comparing import list_losses, parse
-from tests.released.releases import FOLDERS, HERE, find_file, list_earlier
+from tests.released.releases import LATEST
 from tests.support.servers.fixtures import require
 
 TIERS = {
@@ -20,7 +20,6 @@ NOT_RECORDED = {
     "demo": "runs the whole shop for minutes",
     "journeys serve": "runs until it is stopped; `journeys slots` is recorded",
     "sbom scan": "needs grype and its database of vulnerabilities",
-    "secops bench cloudtrail": "needs an outside data set",
     "secops watch": "runs until it is stopped; `secops replay` is recorded",
     "signing trust": "needs the trusted root of a Sigstore instance",
     "signing tuf": "needs a private Sigstore's keys in KMS",
@@ -31,8 +30,8 @@ NOT_RECORDED = {
 @pytest.mark.parametrize(
     "file",
     [
-        pytest.param(file, marks=TIERS.get(file.stem, pytest.mark.slow), id=f"{file.parents[1].name}-{file.stem}")
-        for file in sorted(HERE.glob("*/outputs/*.txt"))
+        pytest.param(file, marks=TIERS.get(file.stem, pytest.mark.slow), id=file.stem)
+        for file in sorted(LATEST.glob("outputs/*.txt"))
     ],
 )
 def test_commands_return_what_they_returned(file):
@@ -43,12 +42,10 @@ def test_commands_return_what_they_returned(file):
     assert list_losses(file.read_text(), replay(file)) == []
 
 
-@pytest.mark.parametrize("release", FOLDERS[1:], ids=lambda folder: folder.name)
-def test_each_json_command_is_recorded_or_has_a_reason(release):
+def test_each_json_command_is_recorded_or_has_a_reason():
     """A run that returned no data is no record of a command's keys."""
-    commands = json.loads(find_file(release, "commands.json").read_text())
-    files = [file for folder in (*list_earlier(release), release) for file in folder.glob("outputs/*.txt")]
-    runs = [run for file in files for run in parse(file.read_text())]
+    commands = json.loads((LATEST / "commands.json").read_text())
+    runs = [run for file in LATEST.glob("outputs/*.txt") for run in parse(file.read_text())]
     recorded = [line for line, facts in runs if facts & {("json", "data=object"), ("json", "data=list")}]
     offered = [words for words, command in commands.items() if "--json" in command["options"]]
     assert {words for words in offered if not any(line.startswith(f"{words} ") for line in recorded)} == set(

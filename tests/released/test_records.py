@@ -9,7 +9,7 @@ import pytest
 
 from tests.released.comparing import list_differences, list_losses
 from tests.released.record_python import accepts, list_breaks, record
-from tests.released.releases import FOLDERS
+from tests.released.releases import FOLDERS, LATEST
 
 HERE = Path(__file__).parent
 
@@ -30,7 +30,13 @@ def test_only_compatible_arguments_are_accepted():
 
 
 def test_a_missing_module_name_or_attribute_is_a_break():
-    names = ("signals.Learnt(limit) .limit", "gone", "signals.Gone", "signals.Learnt .gone", "signals.Learnt(size)")
+    names = (
+        "signals.RuntimeValues(limit) .limit",
+        "gone",
+        "signals.Gone",
+        "signals.RuntimeValues .gone",
+        "signals.RuntimeValues(size)",
+    )
     assert [len(list(list_breaks([f"sightline_telemetry.{name}"]))) for name in names] == [0, 1, 1, 1, 1]
 
 
@@ -57,7 +63,8 @@ def test_no_record_has_a_private_key_or_a_path_of_a_machine():
 
 
 def test_each_recorded_release_is_listed():
-    assert {file.parent for file in HERE.rglob("python.txt")} == set(FOLDERS)
+    assert {folder.parent for folder in HERE.rglob("stored")} == set(FOLDERS)
+    assert [file.parent for file in HERE.rglob("python.txt")] == [LATEST]
 
 
 def test_a_class_is_recorded_with_its_methods_and_the_attributes_of_its_instances():

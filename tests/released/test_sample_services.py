@@ -1,4 +1,4 @@
-"""A team's copy of a release's sample services works on today's libraries."""
+"""A team's copy of the latest release's sample services works on today's libraries."""
 
 import sys
 from contextlib import ExitStack, closing
@@ -37,9 +37,8 @@ def place_order(http, api):
 
 @pytest.mark.slow
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("commit", COMMITS)
-def test_the_services_are_ready_and_ship_an_order(commit, tmp_path):
-    extract_release(commit, tmp_path, "services")
+def test_the_services_are_ready_and_ship_an_order(tmp_path):
+    extract_release(COMMITS[-1], tmp_path, "services")
     port_of = dict(zip(SERVICES, ports.free(len(SERVICES)), strict=True))
     urls = {name: f"http://127.0.0.1:{port}" for name, port in port_of.items()}
     with (

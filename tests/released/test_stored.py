@@ -18,7 +18,7 @@ import sightline_orders.app
 import sightline_payments.app
 from sightline_core.cli import run
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_datadog.sync import planfile, snapshot
+from sightline_datadog.sync import plan_file, snapshot
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
@@ -26,12 +26,12 @@ from sightline_local.store import Store
 from sightline_local.store.arrow_batches import SpanColumns
 from sightline_service.settings import ServiceSettings
 from sightline_signing.key_files import load_verifier
-from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import plan
-from sightline_vault.configuration.saved import PlanInputs, find_stale
+from sightline_vault.configuration.plan_file import PlanInputs, find_stale
+from sightline_vault.configuration.provider_base import DesiredState
 from sightline_vault.model import read_spec
-from sightline_vault.render.documents import spec_text
-from sightline_vault.seal import record
+from sightline_vault.render.yaml_format import spec_text
+from sightline_vault.seal import init_record
 from sightline_vault.snapshots import manifest
 from tests.local.kit import Clock, add_span, total
 from tests.released.comparing import list_differences
@@ -133,9 +133,9 @@ def test_declared_flows_still_hold(stored) -> None:
 def test_a_saved_plan_of_datadog_objects_is_read_whole(stored) -> None:
     """Written again, it is the same file."""
     text = stored("datadog-plan.json").read_text()
-    saved = planfile.from_text(text, "plan", json.loads(text)["plan"]["target"])
-    assert isinstance(saved, planfile.Saved), saved
-    assert planfile.to_text(saved) == text
+    saved = plan_file.from_text(text, "plan", json.loads(text)["plan"]["target"])
+    assert isinstance(saved, plan_file.Saved), saved
+    assert plan_file.to_text(saved) == text
 
 
 @each_release("datadog-snapshot.json")
@@ -166,7 +166,7 @@ def test_a_manifest_of_a_vault_snapshot_is_verified(stored) -> None:
 @each_release("initialisation.json")
 def test_the_record_of_an_initialisation_is_read_whole(stored) -> None:
     """Written again, it is the same file."""
-    found = record.read(stored("initialisation.json"))
+    found = init_record.read(stored("initialisation.json"))
     assert found is not None
     assert found.text() == stored("initialisation.json").read_text()
 

@@ -26,23 +26,23 @@ import sightline_fulfilment.app
 import sightline_payments.app
 from sightline_compliance.commands import _options
 from sightline_core.cli import run
-from sightline_datadog.sync import planfile, snapshot
+from sightline_datadog.sync import plan_file, snapshot
 from sightline_datadog.sync.remote import read_remote
 from sightline_local.evaluator.loop import Evaluator
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 from sightline_signing.key_files import generate
-from sightline_synthetics.journeys.evidence import EvidenceStore
-from sightline_synthetics.load import ledger
+from sightline_synthetics.journeys.evidence_folder import EvidenceStore
+from sightline_synthetics.load import visit_ledger
 from sightline_synthetics.results import Cause
+from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-from sightline_synthetics.schedule.ledger import Ledger
+from sightline_synthetics.schedule.slot_table import Ledger
 from sightline_synthetics.schedule.slots import Slot, State
-from sightline_synthetics.schedule.storage import Storage, parse_url
-from sightline_vault.configuration.saved import PlanInputs
+from sightline_vault.configuration.plan_file import PlanInputs
 from sightline_vault.network.flows import declaration
 from sightline_vault.network.policies import network_policies
-from sightline_vault.render.documents import spec_text
-from sightline_vault.seal.record import Record, Share
+from sightline_vault.render.yaml_format import spec_text
+from sightline_vault.seal.init_record import Record, Share
 from sightline_vault.snapshots.manifest import Canary, sign
 from tests.cart.conftest import Carts, answer_as_catalog
 from tests.compliance import company
@@ -101,8 +101,8 @@ def write_plans(out: Path) -> None:
     there, documents = Organisation(), mixed.documents()
     push(there, documents[:20])
     changed = [replace(documents[0], body={**documents[0].body, "name": "renamed"}), *documents[2:24]]
-    saved = planfile.Saved(planned(there, changed), HERE, AT)
-    (out / "datadog-plan.json").write_text(planfile.to_text(saved))
+    saved = plan_file.Saved(planned(there, changed), HERE, AT)
+    (out / "datadog-plan.json").write_text(plan_file.to_text(saved))
     read = read_remote(there, documents, ALL, project="shop")
     taken = snapshot.take(read, target=HERE, project="shop", kinds=ALL, at=AT)
     (out / "datadog-snapshot.json").write_text(snapshot.to_text(taken))
@@ -219,8 +219,8 @@ def write_journeys(out: Path, folder: Path) -> None:
         outbox.add(BUY, make_result(Cause.FAILED, NOW, error="no such cart", evidence=evidence))
         outbox.add_skipped(BUY, "eu", NOW, "missed")
     keep(out / "runner", folder / "schedule.db", folder / "spool.db")
-    with closing(ledger.Ledger(out / "ledger.jsonl", lambda: NOW)) as entries:
-        for fact in ledger.Fact:
+    with closing(visit_ledger.Ledger(out / "ledger.jsonl", lambda: NOW)) as entries:
+        for fact in visit_ledger.Fact:
             entries.write(fact, 1, total=1980, currency="EUR", reason="timeout")
 
 

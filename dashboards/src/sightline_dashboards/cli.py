@@ -17,7 +17,7 @@ from sightline_core.project.discovery import find_folder, find_part
 from sightline_dashboards.compiler import compile_boards, list_keys
 from sightline_dashboards.loader import SAMPLES
 from sightline_datadog.documents import Kind
-from sightline_datadog.options import json_option, plan_options, push_options
+from sightline_datadog.options import cache_option, json_option, plan_options, push_options, yes_option
 
 if TYPE_CHECKING:
     from sightline_datadog.push_request import PushRequest
@@ -125,6 +125,8 @@ def missing(service: str, directory: Path, env: str, *, as_json: bool) -> int:
 @_DIRECTORY
 @_SOURCE
 @plan_options
+@cache_option
+@yes_option
 def plan(**flags: Any) -> int:
     """Show what a push would change.
 
@@ -139,6 +141,7 @@ def plan(**flags: Any) -> int:
 @_DIRECTORY
 @_SOURCE
 @push_options
+@cache_option
 def push(**flags: Any) -> int:
     """Create, update and delete dashboards to match the code.
 

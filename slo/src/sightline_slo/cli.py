@@ -8,8 +8,6 @@ from sightline_core.command_files import FileCommands
 @click.group(
     cls=FileCommands,
     package="sightline_slo.commands",
-    aliases={"check": "validate"},
-    unlisted=("generate",),
     twins=("plan", "push", "drift"),
 )
 def main() -> None:

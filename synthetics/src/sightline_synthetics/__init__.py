@@ -1,3 +1,1 @@
 """Playwright journeys and locust load tests."""
-
-import sightline_core  # noqa: F401 - keeps the old names of moved modules importable

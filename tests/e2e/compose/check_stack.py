@@ -11,6 +11,7 @@ from urllib.parse import urlencode
 
 import pytest
 import urllib3
+
 from tests.support.visitor import Visitor
 from tests.support.waiting import wait_until
 

@@ -3,11 +3,10 @@ import json
 import numpy as np
 import pytest
 
+from benchmarks.detector import baseline_comparison
+from benchmarks.detector.baseline_comparison import compute_features, format_comparison
+from benchmarks.detector.public_dataset import load, rename
 from sightline_core.errors import SightlineError
-from sightline_secops.bench import baseline_comparison
-from sightline_secops.bench.baseline_comparison import compute_features
-from sightline_secops.bench.public_dataset import load, rename
-from sightline_secops.bench.tables import format_comparison
 from tests.secops.bench.kit import build_record, name_run, write_set
 
 
@@ -57,14 +56,14 @@ def test_features_come_from_the_past(folder):
 
 
 @pytest.mark.slow
-def test_table_without_the_extra(folder, monkeypatch):
+def test_table_without_the_other_detectors(folder, monkeypatch):
     """Only the chosen half is judged, and the rows of missing libraries say so."""
     monkeypatch.setattr(baseline_comparison, "find_spec", lambda _: None)
     comparison = baseline_comparison.compare(load(folder, "second"), seeds=2)
     assert (comparison.events, comparison.attacks, comparison.changed) == (60, {"given": 1, "corrected": 2}, 0)
     text = format_comparison(comparison)
     assert text.count("not installed") == 6
-    assert "the extra `baselines`" in text
+    assert "--group baselines" in text
 
 
 def test_renaming_exposes_a_detector_that_reads_names(folder, monkeypatch):

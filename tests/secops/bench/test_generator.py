@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from sightline_secops.bench.attacks import ATTACK_SETS
+from benchmarks.detector.attacks import ATTACK_SETS
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, ActorFactory
 from sightline_secops.bench.company.steps import Call, aws, kube
@@ -47,7 +47,7 @@ def chosen(request):
 @pytest.fixture(scope="module")
 def small(chosen):
     episodes, seed = chosen
-    run = generate(seed, events=SMALL, episodes=episodes)
+    run = generate(seed, events=SMALL, attacks=ATTACK_SETS[episodes])
     return run, list_events(run)
 
 
@@ -63,7 +63,7 @@ def test_stream(small):
 @pytest.mark.slow
 def test_attacks_change_nothing_else(small, chosen):
     """A seed gives the same harmless events again, with or without attacks."""
-    assert list_events(generate(chosen[1], events=SMALL, episodes="none")) == split(*small)[0]
+    assert list_events(generate(chosen[1], events=SMALL, attacks=())) == split(*small)[0]
 
 
 @pytest.mark.slow
@@ -104,7 +104,7 @@ def test_files_give_the_same_events(small, tmp_path):
 @pytest.mark.slow
 def test_options():
     """The second week has three times the load, the roll-out brings new actors, and poisoning grows for ten days."""
-    run = generate(7, events=SMALL, episodes="none", threefold=True, roll_out=True, poisoning=True)
+    run = generate(7, events=SMALL, attacks=(), threefold=True, roll_out=True, poisoning=True)
     harmless, poison = split(run, events := list_events(run))
     weeks = Counter((event.time - run.start) // (7 * DAY) for event in harmless)
     assert 2.5 < weeks[1] / weeks[0] < 4.5
@@ -121,7 +121,11 @@ def test_options():
 @pytest.mark.parametrize(("episodes", "count"), [("development-2", 16), ("development-3", 20), ("reserve", 20)])
 def test_kinds(episodes, count):
     """Two seeds play all kinds of a set."""
-    kinds = {episode.kind for seed in (0, 1) for episode in generate(seed, events=SMALL, episodes=episodes).episodes}
+    kinds = {
+        episode.kind
+        for seed in (0, 1)
+        for episode in generate(seed, events=SMALL, attacks=ATTACK_SETS[episodes]).episodes
+    }
     assert len(kinds) == count
 
 
@@ -159,7 +163,7 @@ def test_own_parameters_reach_the_record():
 )
 def test_no_field_gives_attacks_away(episodes, seed):
     """Attacks have the actors, agents and most of the actions of harmless work, and people rest at weekends."""
-    run = generate(seed, events=400_000, episodes=episodes)
+    run = generate(seed, events=400_000, attacks=ATTACK_SETS[episodes])
     harmless, attacks = split(run, list_events(run))
     staff = [event for event in attacks if event.source != "sign-in"]
     for field, least in (("actor", 1), ("group", 1), ("agent", 1), ("origin", 1), ("action", 0.75), ("address", 0.3)):

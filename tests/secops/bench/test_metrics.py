@@ -3,7 +3,8 @@ import itertools
 import numpy as np
 import pytest
 
-from sightline_secops.bench.metrics import estimate_share, measure
+from benchmarks.detector.ranking import measure
+from sightline_secops.bench.summary import estimate_share
 
 
 def measure_values(scores, runs):
@@ -34,7 +35,9 @@ def test_ties_at_the_edge():
 @pytest.mark.parametrize("seed", range(3))
 def test_agrees_with_scikit_learn(seed):
     """ROC and PR are scikit-learn's, also with many ties."""
-    reference = pytest.importorskip("sklearn.metrics", reason="the extra `baselines` is not installed")
+    reference = pytest.importorskip(
+        "sklearn.metrics", reason="optional: the dependency group `baselines` is not installed"
+    )
     random = np.random.default_rng(seed)
     attacks = random.random(300) < 0.1
     scores = random.integers(8, size=300) + 2 * attacks

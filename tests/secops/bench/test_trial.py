@@ -7,7 +7,7 @@ from sightline_core.errors import SightlineError
 from sightline_secops.bench import trial
 from sightline_secops.bench.generator import POISONING, RollOut
 from sightline_secops.bench.ground_truth import Episode, read_truth
-from sightline_secops.bench.trial_series import summarise
+from sightline_secops.bench.summary import summarise
 from sightline_secops.detection.score_model import Evidence, score_evidence
 from sightline_secops.model.events import Event
 from sightline_secops.model.incidents import Reason

@@ -87,8 +87,8 @@ def test_the_schema_accepts_a_valid_spec() -> None:
 
 
 def test_the_schema_is_printed(capsys: pytest.CaptureFixture[str]) -> None:
-    """`sightline slo schema` gives it on standard output."""
-    assert run(["slo", "schema"]) == 0
+    """`sightline schema slo --json-schema` gives it on standard output."""
+    assert run(["schema", "slo", "--json-schema"]) == 0
     assert json.loads(capsys.readouterr().out) == allow_variables(
         json_schema(FileSpec, f"SLOs of a service, {VERSION}", version=VERSION)
     )

@@ -39,14 +39,14 @@ def test_specs_without_tests_are_exit_3(file: Path, capsys: pytest.CaptureFixtur
 
 @pytest.mark.slow
 def test_a_low_score_is_exit_1(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """The message names the minimum and its option; `--least` is the former name of `--min-score`."""
+    """The message names the minimum and its option."""
     file.write_text(spec(more=SCENARIO.replace("PAGE", "22m..23m")))
     assert run(["slo", "test", str(file), "--mutate"]) == 1
     printed = capsys.readouterr()
     assert "not detected: page medium: removed" in printed.out
     assert "1 scenario and 9 boundary tests, 0 failed" in printed.err
     assert "% is below the minimum of 95% (--min-score)" in printed.err
-    assert run(["slo", "test", str(file), "--mutate", "--least", "10", "--json"]) == 0
+    assert run(["slo", "test", str(file), "--mutate", "--min-score", "10", "--json"]) == 0
     data = json.loads(capsys.readouterr().out)["data"]
     assert data["tests"] == [{"key": "pay-success", "backend": "datadog", "name": "a fifth fails", "problems": []}]
     assert data["mutation"][0]["percent"] > 10

@@ -44,25 +44,23 @@ class FileCommands(AreaCommands):
 
     Args:
         package: Its modules are the commands, except those that begin with `_`.
-        aliases: Further names of commands.
         unlisted: Commands that the help leaves out, such as those that only run as sidecars.
     """
 
-    def __init__(
-        self, *, package: str, aliases: dict[str, str] | None = None, unlisted: tuple[str, ...] = (), **options: Any
-    ) -> None:
+    def __init__(self, *, package: str, unlisted: tuple[str, ...] = (), **options: Any) -> None:
         super().__init__(**options)
-        self.package, self.aliases, self.unlisted = package, aliases or {}, unlisted
+        self.package = package
+        self.unlisted = unlisted
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """List all commands."""
         del ctx
-        return sorted({*self.files(), *self.aliases})
+        return sorted(self.files())
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import and return a command; None if it does not exist."""
         del ctx
-        file = self.files().get(self.aliases.get(cmd_name, cmd_name))
+        file = self.files().get(cmd_name)
         if file is None:
             return None
         command = import_module(f"{self.package}.{file.stem}").command
@@ -81,8 +79,7 @@ class FileCommands(AreaCommands):
 
     def read_summaries(self) -> dict[str, str]:
         """Return the first line of the help of each listed command, without importing it."""
-        rows = {name: _read_help(file) for name, file in self.files().items() if name not in self.unlisted}
-        return rows | {alias: f"Same as `{name}`." for alias, name in self.aliases.items()}
+        return {name: _read_help(file) for name, file in self.files().items() if name not in self.unlisted}
 
     def files(self) -> dict[str, Path]:
         """Return the files by command name."""

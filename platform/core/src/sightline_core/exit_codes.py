@@ -20,7 +20,3 @@ class ExitCode(IntEnum):
 
     INTERRUPTED = 130
     """Stopped by Ctrl-C."""
-
-    # The former names.
-    NO = FAILED
-    UNANSWERED = ERROR

@@ -12,7 +12,6 @@ from sightline_core.errors import SightlineError
 DISTRIBUTION = "sightline-toolkit"
 
 EXTRAS = {
-    "baselines": ("pyod", "river", "sklearn"),
     "browser": ("apscheduler", "dns", "playwright", "psutil"),
     "compliance": ("defusedxml", "jinja2", "license_expression", "markupsafe", "trestle"),
     "datadog": ("datadog_api_client",),

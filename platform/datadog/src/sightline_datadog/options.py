@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -93,81 +92,47 @@ def report_option(command: Command) -> Command:
     )(command)
 
 
-def hide_options(*names: str) -> Callable[[Command], Command]:
-    """Hide options that have no effect on a command from its help; they are still accepted."""
-
-    def hide(command: Command) -> Command:
-        # Click keeps the options here until the command is created.
-        for option in getattr(command, "__click_params__", ()):
-            if isinstance(option, click.Option) and not {*names}.isdisjoint(option.opts):
-                option.hidden = True
-        return command
-
-    return hide
+_TARGET_OPTION = click.option(
+    "--target",
+    "targets",
+    multiple=True,
+    metavar="KIND.KEY",
+    help="Limit to these objects, such as monitor.pay-*, and those they reference. Repeatable.",
+)
+_SAFETY_OPTIONS = (
+    click.option("--allow-recreate", is_flag=True, help="Recreate missing objects that others reference."),
+    click.option(
+        "--allow-deletes", type=Deletions(), help="Maximum number of deletions. Default: 5 or 20%, whichever is more."
+    ),
+    click.option("--no-delete", is_flag=True, help="Leave objects of the project that are not in the files."),
+    click.option("--allow-empty", is_flag=True, help="Delete all objects of the project if there are no files."),
+    click.option(
+        "--adopt", is_flag=True, help="Take over unmanaged objects: by the `id` in a document, else of the same name."
+    ),
+)
+_PLAN_OPTIONS = (
+    click.option(
+        "--out", type=click.Path(dir_okay=False, path_type=Path), help="Save the plan to this file, for `apply`."
+    ),
+    click.option(
+        "--snapshot",
+        type=click.Path(exists=True, dir_okay=False, path_type=Path),
+        help="Compare with a file written by `snapshot`, offline.",
+    ),
+    click.option("--allow-changes", is_flag=True, help="Exit 0 even if there are changes."),
+)
 
 
 def drift_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
-    """Add the options of `drift`, which accepts those of `push`."""
-    hidden = hide_options("--adopt", "--allow-deletes", "--allow-empty", "--allow-recreate", "--no-delete", "--yes")
-    return _all(command, (report_option, partial(push_options, project=project), hidden))
+    """Add the options of `drift`; `project` adds those that choose the project."""
+    return _all(command, (report_option, json_option, _TARGET_OPTION, project))
 
 
 def push_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
-    """Add the options of `push`; `project` adds those that choose the project."""
-    return _all(
-        command,
-        (
-            json_option,
-            yes_option,
-            cache_option,
-            click.option(
-                "--allow-recreate",
-                is_flag=True,
-                help="Recreate missing objects that others reference.",
-            ),
-            click.option(
-                "--allow-deletes",
-                type=Deletions(),
-                help="Maximum number of deletions. Default: 5 or 20%, whichever is more.",
-            ),
-            click.option("--no-delete", is_flag=True, help="Leave objects of the project that are not in the files."),
-            click.option(
-                "--allow-empty", is_flag=True, help="Delete all objects of the project if there are no files."
-            ),
-            click.option(
-                "--adopt",
-                is_flag=True,
-                help="Take over unmanaged objects: by the `id` in a document, else of the same name.",
-            ),
-            click.option(
-                "--target",
-                "targets",
-                multiple=True,
-                metavar="KIND.KEY",
-                help="Limit to these objects, such as monitor.pay-*, and those they reference. Repeatable.",
-            ),
-            project,
-        ),
-    )
+    """Add the options of `push`."""
+    return _all(command, (json_option, yes_option, *_SAFETY_OPTIONS, _TARGET_OPTION, project))
 
 
 def plan_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
     """Add the options of `plan`."""
-    return _all(
-        command,
-        (
-            click.option(
-                "--out",
-                type=click.Path(dir_okay=False, path_type=Path),
-                help="Save the plan to this file, for `apply`.",
-            ),
-            click.option(
-                "--snapshot",
-                type=click.Path(exists=True, dir_okay=False, path_type=Path),
-                help="Compare with a file written by `snapshot`, offline.",
-            ),
-            click.option("--allow-changes", is_flag=True, help="Exit 0 even if there are changes."),
-            report_option,
-            partial(push_options, project=project),
-        ),
-    )
+    return _all(command, (*_PLAN_OPTIONS, report_option, json_option, *_SAFETY_OPTIONS, _TARGET_OPTION, project))

@@ -17,7 +17,6 @@ from sightline_core.http_client.network import blame_network, open_pool
 from sightline_core.http_client.responses import NoAnswerError, convert_error
 from sightline_core.http_client.retry_policy import IDEMPOTENT, RetryPolicy, asked_wait
 from sightline_core.http_client.tls import Tls
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_datadog.transport_protocol import Answer, Transport
 
 if TYPE_CHECKING:
@@ -92,7 +91,6 @@ class ClientTransport:
     which can create the object twice.
     """
 
-    @renamed_arguments(patience="retry")
     def __init__(
         self,
         target: Target,

@@ -4,7 +4,6 @@ import json
 import os
 from collections.abc import Mapping
 
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_demo.context import RunContext, command, module
 from sightline_demo.environment import require_loopback_addresses
 from sightline_demo.json_client import Api
@@ -29,13 +28,11 @@ PEERS = {
 """The services that each service calls."""
 
 
-@renamed_arguments(scene="context")
 def specs(context: RunContext) -> list[ProcessSpec]:
     """Return all processes; they can start in any order, because services wait for each other."""
     return [_backend(context), _broker(context), *(_service(context, name) for name in SERVICES)]
 
 
-@renamed_arguments(scene="context")
 def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the settings with which a process sends telemetry to the backend."""
     env = {
@@ -52,7 +49,6 @@ def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
     return env
 
 
-@renamed_arguments(scene="context")
 def service_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the environment of a service."""
     return {**context.env, **_build_settings(context, name)}

@@ -45,7 +45,7 @@ def check_manifests(
     return CheckResult(bundle, ordered(findings), texts)
 
 
-judge = check_manifests  # the released name
+judge = check_manifests  # the manual lists both names
 
 
 def check_bundle(

@@ -25,9 +25,10 @@ def check_platform(part: Part) -> PartResult:
     """
     if part.area == "compliance":
         return _check_compliance(part)
+    command = "lint" if part.area == "vault" else "check"
     output = io.StringIO()
     with redirect_stdout(output), redirect_stderr(io.StringIO()):
-        code = run([part.area, "check", "--json", "--policy" if part.area == "signing" else "--", str(part.path)])
+        code = run([part.area, command, "--json", "--policy" if part.area == "signing" else "--", str(part.path)])
     if not output.getvalue():
         raise KeyboardInterrupt  # every other end prints JSON
     answer = json.loads(output.getvalue())

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from sqlalchemy import Connection, delete, insert, select
 from sqlalchemy.exc import OperationalError
 
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
@@ -32,7 +31,6 @@ class Consumer:
         paused: while it returns true, no messages are read.
     """
 
-    @renamed_arguments(kit="shared_tables")
     def __init__(
         self,
         database: Database,

@@ -153,8 +153,6 @@ class Database:
             return False
         return True
 
-    answers = is_available  # the old name
-
     def sleep_statement(self, seconds: float) -> str:
         """Return a query that takes this long in the database."""
         return f"SELECT sightline_sleep({seconds:.3f})" if self.sqlite else f"SELECT pg_sleep({seconds:.3f})"

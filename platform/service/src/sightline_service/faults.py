@@ -47,8 +47,6 @@ class Faults:
             record_fault(name)
         return fault
 
-    strikes = check  # the old name
-
     def find(self, name: str, occasion: str) -> Fault | None:
         """Return the fault if it affects this operation, without recording it.
 

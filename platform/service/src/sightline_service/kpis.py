@@ -15,7 +15,6 @@ from typing import Any
 from sqlalchemy import Connection, MetaData, delete, func, insert, inspect, literal, or_, select, text, update
 from sqlalchemy.exc import SQLAlchemyError
 
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_service._guest_database import MAX_WAIT_S, GuestDatabase
 from sightline_service._kpi_backlog import Backlog, describe
 from sightline_service._kpi_transactions import NotRecordedError, Row, Writer, after_django_commits, pending_id
@@ -62,7 +61,6 @@ def start_kpis(url: str) -> SqlKpiStore:
 class SqlKpiStore:
     """Implements `sightline_telemetry.kpi.KpiStore` for the database of a service."""
 
-    @renamed_arguments(kit="shared_tables")
     def __init__(self, database: Database, shared_tables: SharedTables, clock: Callable[[], float] = time.time) -> None:
         self._database = database
         self._shared_tables = shared_tables

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from redis.exceptions import RedisError
 from sqlalchemy import Connection, delete, insert, select
 
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_telemetry import get_logger, inject
 
 if TYPE_CHECKING:
@@ -21,7 +20,6 @@ BATCH = 100
 _log = get_logger(__name__)
 
 
-@renamed_arguments(kit="shared_tables")
 def add(connection: Connection, shared_tables: SharedTables, stream: str, fields: Mapping[str, str]) -> None:
     """Add a message to the given transaction, with the current trace context."""
     row = {"stream": stream, "fields": json.dumps(dict(fields)), "carrier": json.dumps(inject())}
@@ -31,7 +29,6 @@ def add(connection: Connection, shared_tables: SharedTables, stream: str, fields
 class OutboxRelay:
     """Publishes the messages of the outbox at least once."""
 
-    @renamed_arguments(kit="shared_tables")
     def __init__(self, database: Database, shared_tables: SharedTables, broker: Broker) -> None:
         self._database = database
         self._shared_tables = shared_tables

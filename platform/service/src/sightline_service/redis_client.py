@@ -22,7 +22,3 @@ def is_available(broker: Broker) -> bool:
         return bool(broker.redis.ping())
     except redis.RedisError:
         return False
-
-
-answers = is_available
-"""The former name of `is_available`."""

@@ -66,7 +66,3 @@ class SharedTables:
             Column("key", String(200), primary_key=True),
             Column("at", Float, nullable=False, index=True),
         )
-
-
-Kit = SharedTables
-"""The old name of `SharedTables`."""

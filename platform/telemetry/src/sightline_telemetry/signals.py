@@ -20,9 +20,6 @@ class RuntimeValues:
     limit: int
 
 
-Learnt = RuntimeValues
-"""The former name of `RuntimeValues`."""
-
 Values = frozenset[str] | RuntimeValues
 
 

@@ -8,7 +8,6 @@ from sightline_core.command_files import FileCommands
 @click.group(
     cls=FileCommands,
     package="sightline_vault.commands",
-    aliases={"check": "lint"},
     unlisted=("audit-ship", "kms-probe", "metrics", "reload"),
 )
 def main() -> None:

@@ -1,3 +1,1 @@
 """The catalog service: the shop's products."""
-
-import sightline_core  # noqa: F401 - keeps the old names of moved modules importable

@@ -7,14 +7,13 @@ from typing import Any
 
 import click
 
-from sightline_datadog.options import drift_options, hide_options
+from sightline_datadog.options import drift_options
 from sightline_slo.commands._options import specs_options
 from sightline_slo.commands._push_steps import run_with_documents
 
 
 @click.command("drift", help=__doc__)
 @specs_options
-@hide_options("--no-cache")
 @drift_options
 def command(**options: Any) -> int:
     """Compile the specs, then compare them with the target."""

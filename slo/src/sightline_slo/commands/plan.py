@@ -7,15 +7,15 @@ from typing import Any
 
 import click
 
-from sightline_datadog.options import hide_options, plan_options
+from sightline_datadog.options import plan_options, yes_option
 from sightline_slo.commands._options import specs_options
 from sightline_slo.commands._push_steps import run_with_documents
 
 
 @click.command("plan", help=__doc__)
 @specs_options
-@hide_options("--no-cache")
 @plan_options
+@yes_option
 def command(**options: Any) -> int:
     """Compile the specs, then plan."""
     from sightline_datadog.push import run_plan

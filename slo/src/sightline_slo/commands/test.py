@@ -18,7 +18,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.progress import Progress, progress_line
 from sightline_core.quantities import count_of
-from sightline_core.renamed_options import RenamedOption
 from sightline_slo.commands._options import (
     backend_option,
     exit_code,
@@ -44,8 +43,6 @@ if TYPE_CHECKING:
 )
 @click.option(
     "--min-score",
-    cls=RenamedOption,
-    formerly=["--least"],
     type=click.FloatRange(0, 100),
     default=95.0,
     help="Minimum mutation score of each SLO in percent, for --mutate. Default: 95.",

@@ -96,8 +96,6 @@ class Spool:
         """Return the records that are still reported at this time."""
         return [_read_health_record(row) for row in self._read("SELECT * FROM standings WHERE until >= ?", now)]
 
-    list_standings = list_health_records  # the old name
-
     def list_due(self, kind: Kind, now: float, limit: int, *, newest: bool) -> list[Item]:
         """Return the newest or the oldest waiting items that the intake still accepts."""
         sql = "SELECT * FROM items WHERE state = 'waiting' AND kind = ? AND at >= ? ORDER BY at"

@@ -8,13 +8,10 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Protocol, cast
 
 from sightline_core.errors import SightlineError
-from sightline_core.formats.option import resolve_format
 from sightline_core.formats.report import Report
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
-
-chosen = resolve_format  # its former name
 
 
 class Format(Protocol):

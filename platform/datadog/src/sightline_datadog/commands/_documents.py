@@ -33,7 +33,9 @@ def with_documents(
     variables = find_part(paths, project)[1].variables
     documents = [document.with_variables(variables) for document in documents]
     # Only kinds that are among the documents: a directory of SLOs must not delete the project's dashboards.
-    kinds = tuple(kind for kind in Kind if flags["allow_empty"] or any(document.kind is kind for document in documents))
+    kinds = tuple(
+        kind for kind in Kind if flags.get("allow_empty") or any(document.kind is kind for document in documents)
+    )
     request = PushRequest.of(documents, kinds, project, sources, flags, findings=findings)
     others = () if request.targets else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL})
     return run(replace(request, others=others), console)

@@ -9,12 +9,13 @@ from typing import Any
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
-from sightline_datadog.options import drift_options
+from sightline_datadog.options import cache_option, drift_options
 
 
 @click.command("drift", help=__doc__)
 @paths_argument
 @drift_options
+@cache_option
 def command(paths: tuple[Path, ...], project: str, **flags: Any) -> int:
     """Print the drift."""
     from sightline_datadog.push import run_drift

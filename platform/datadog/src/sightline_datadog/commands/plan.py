@@ -10,12 +10,14 @@ from typing import Any
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
-from sightline_datadog.options import plan_options
+from sightline_datadog.options import cache_option, plan_options, yes_option
 
 
 @click.command("plan", help=__doc__)
 @paths_argument
 @plan_options
+@cache_option
+@yes_option
 def command(paths: tuple[Path, ...], project: str, **flags: Any) -> int:
     """Print the plan."""
     from sightline_datadog.push import run_plan

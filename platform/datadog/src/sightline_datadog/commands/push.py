@@ -10,12 +10,13 @@ from typing import Any
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
-from sightline_datadog.options import push_options
+from sightline_datadog.options import cache_option, push_options
 
 
 @click.command("push", help=__doc__)
 @paths_argument
 @push_options
+@cache_option
 def command(paths: tuple[Path, ...], project: str, **flags: Any) -> int:
     """Push the documents."""
     from sightline_datadog.push import run_push

@@ -35,9 +35,6 @@ def compute_on_sums(expression: tree.Expression, sums: Mapping[tree.MetricQuery,
     return _value(expression, sums)
 
 
-on_sums = compute_on_sums  # the old name
-
-
 def refuse_functions(expression: tree.Expression, context: str = "as_count") -> None:
     """Check that an expression can be computed on one value for each query; errors name `context` as the cause.
 

@@ -46,8 +46,6 @@ class Monitor:
             return _not_evaluated(str(error), now)
         return _keep_worst_group(result) if self.simple else result
 
-    look = evaluate  # the old name
-
 
 def prepare(body: Mapping[str, Any]) -> Monitor:
     """Parse a monitor as returned by Datadog's API, to evaluate it repeatedly."""
@@ -68,9 +66,6 @@ def evaluate(body: Mapping[str, Any], sources: Sources, now: int) -> MonitorResu
         now: the time of the evaluation, in Unix seconds.
     """
     return prepare(body).evaluate(sources, now)
-
-
-look = evaluate  # the old name
 
 
 def evaluate_monitor(

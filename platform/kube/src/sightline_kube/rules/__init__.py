@@ -36,7 +36,7 @@ def collected(package: str, path: tuple[str, ...]) -> Sequence[core.Rule[[Bundle
     return sorted([*core.rules_in(package), *older], key=lambda rule: rule.code)
 
 
-def Finding(  # noqa: N802, PLR0917 - the released name and arguments
+def Finding(  # noqa: N802, PLR0917 - rules call it like the class that it returns
     manifest: Manifest,
     message: str,
     span: Span,

@@ -30,7 +30,3 @@ __all__ = [
     "find_trace",
     "find_traces",
 ]
-
-# Their former names. All but `trace` hide a module as an attribute; `from sightline_local.reads.logs import …` works.
-logs, overview, service, service_map = find_logs, find_overview, find_service, find_service_map
-trace, traces = find_trace, find_traces

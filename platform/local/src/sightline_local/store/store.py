@@ -171,8 +171,6 @@ class Store:
         """Return whether that many spans or log records would be accepted now."""
         return self._writer.has_room(rows)
 
-    room = has_room  # its former name
-
     def offer_spans(self, columns: SpanColumns) -> bool:
         """Queue spans for writing. Return False if the queue is full; then they must not be acknowledged."""
         batch = columns.to_batch()

@@ -11,7 +11,7 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.project.choice import Choice
 from sightline_core.suggestions import suggestion
-from sightline_datadog.options import Command, drift_options, hide_options, plan_options, push_options
+from sightline_datadog.options import Command, cache_option, drift_options, plan_options, push_options
 
 if TYPE_CHECKING:
     from sightline_core.project.model import Environment, Project
@@ -24,8 +24,8 @@ def _selection(command: Command) -> Command:
 
 
 @click.command()
-@hide_options("--yes")
 @partial(plan_options, project=_selection)
+@cache_option
 def plan(**flags: Any) -> int:
     """Show what a push would change, and let Datadog validate new and changed monitors.
 
@@ -38,6 +38,7 @@ def plan(**flags: Any) -> int:
 
 @click.command()
 @partial(push_options, project=_selection)
+@cache_option
 def push(**flags: Any) -> int:
     """Create, update and delete SLOs, monitors and dashboards to match sightline.yaml.
 
@@ -51,6 +52,7 @@ def push(**flags: Any) -> int:
 
 @click.command()
 @partial(drift_options, project=_selection)
+@cache_option
 def drift(**flags: Any) -> int:
     """Show changes made in Datadog, outside of the project.
 

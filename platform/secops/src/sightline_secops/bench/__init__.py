@@ -1,1 +1,1 @@
-"""Measures the detector: on a public labelled set, on a generated company, and on any logs with a truth file."""
+"""Measures the detector on logs with a truth file, and generates such logs."""

@@ -6,12 +6,12 @@ A seed always gives the same run.
 import datetime as dt
 import gzip
 import inspect
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from pathlib import Path
 from random import Random
-from typing import Any, Literal
+from typing import Any
 
 import numpy as np
 import orjson
@@ -20,8 +20,7 @@ from numpy.typing import NDArray
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import pause_collection
-from sightline_secops.bench.attacks import ATTACK_SETS
-from sightline_secops.bench.attacks.basic import slow_poisoning
+from sightline_secops.bench.attacks import SCRIPTS, slow_poisoning
 from sightline_secops.bench.company.background import Background, Habit, form_habits
 from sightline_secops.bench.company.console_sessions import EVENTS_PER_SESSION, visit_console
 from sightline_secops.bench.company.rare_tasks import PREPARE_ROLL_OUT, RARE_TASKS
@@ -33,7 +32,6 @@ from sightline_secops.bench.ground_truth import LOGS, TRUTH, Episode, format_tru
 from sightline_secops.model.events import Event, Source
 from sightline_secops.model.settings import Settings
 
-Episodes = Literal["development", "development-2", "development-3", "reserve", "none"]
 EPISODES_PER_RUN = 10
 MIN_DAYS = 5
 POISONING = "slow-poisoning"
@@ -99,7 +97,7 @@ def generate(
     *,
     events: int = 1_000_000,
     days: int = 14,
-    episodes: Episodes = "development",
+    attacks: Sequence[Script] = SCRIPTS,
     threefold: bool = False,
     roll_out: bool = False,
     poisoning: bool = False,
@@ -111,7 +109,7 @@ def generate(
         seed: Decides everything; not negative.
         events: Their number under normal load.
         days: The length of the run.
-        episodes: The attacks of which ten are played after the shadow period.
+        attacks: The attacks of which ten are played after the shadow period.
         threefold: In the second half of the run, everybody does three times as much, also of the rare work.
         roll_out: On a working day after the middle, all services change at once, and each team starts a new one.
         poisoning: Adds an attack that grows slowly over the ten days after the shadow period.
@@ -136,12 +134,12 @@ def generate(
     background = Background(index, habits, drifting, teams=teams, events=events, load=load)
 
     stage = Stage(index, teams, start, range(_SHADOW_HOURS + 1, hours - 12), attacking)
-    attacks = [_play(script, stage) for script in _choose_scripts(episodes, seed)]
+    played = [_play(script, stage) for script in _choose_scripts(attacks, seed)]
     if poisoning:
         stage.now = start + _SHADOW_HOURS * HOUR
-        attacks.append(_play(slow_poisoning, stage))
-    attacks = [(script, rows[rows["time"] < start + days * DAY]) for script, rows in attacks]
-    truth = [_build_episode(script, rows, index) for script, rows in attacks]
+        played.append(_play(slow_poisoning, stage))
+    played = [(script, rows[rows["time"] < start + days * DAY]) for script, rows in played]
+    truth = [_build_episode(script, rows, index) for script, rows in played]
 
     stage = Stage(index, teams, start, range(hours), working)
     _play_rare_tasks(stage, load * teams / len(TEAMS), start)
@@ -151,7 +149,7 @@ def generate(
     stage = Stage(index, teams, start, range(hours - 1), browsing)
     visits = [_play(visit_console, stage) for _ in range(events // EVENTS_PER_SESSION if console else 0)]
     sessions = [_build_episode(script, rows, index) for script, rows in visits]
-    scripted = np.concatenate([rare_rows, deployment, *(rows for _, rows in attacks + visits)], dtype=ROW)
+    scripted = np.concatenate([rare_rows, deployment, *(rows for _, rows in played + visits)], dtype=ROW)
     return Run(
         start,
         days,
@@ -165,9 +163,8 @@ def generate(
     )
 
 
-def _choose_scripts(episodes: Episodes, seed: int) -> list[Script]:
+def _choose_scripts(scripts: Sequence[Script], seed: int) -> list[Script]:
     """Take turns, so that consecutive seeds play every script equally often."""
-    scripts = ATTACK_SETS[episodes]
     return [scripts[(seed * EPISODES_PER_RUN + turn) % len(scripts)] for turn in range(EPISODES_PER_RUN) if scripts]
 
 

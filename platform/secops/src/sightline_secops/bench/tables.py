@@ -3,20 +3,17 @@
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
-from sightline_core.installation import install_command
 from sightline_core.outputs import markdown
 from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.baseline_comparison import Comparison
-    from sightline_secops.bench.metrics import Figure
-    from sightline_secops.bench.trial_series import Summary, Tally
+    from sightline_secops.bench.summary import Figure, Summary, Tally
 
 _ROWS: dict[str, Callable[[Summary], str]] = {
     "runs": lambda summary: str(summary.runs),
     "events": lambda summary: f"{summary.events:,}",
     "episodes found": lambda summary: f"{summary.total.found} of {summary.total.episodes}",
-    "share found (95 % interval)": lambda summary: _format_figure(summary.found, 2),
+    "share found (95 % interval)": lambda summary: format_figure(summary.found, 2),
     "found as the strongest step": lambda summary: str(summary.total.leading),
     "median time to detection": lambda summary: _format_delay(summary.total.delay_s),
     "incidents raised": lambda summary: str(summary.raised),
@@ -33,35 +30,6 @@ _ROWS: dict[str, Callable[[Summary], str]] = {
 }
 
 
-def format_comparison(comparison: Comparison) -> str:
-    """Return the detectors' quality, and the result of the renaming."""
-    rows = [("labels", "detector", "seeds", "ROC", "PR", "precision in top 1 %", "runs in top 5 %")]
-    for labels in comparison.attacks:
-        for row in comparison.rows:
-            cells = ("" if row.seeds else "not installed", "", "", "")
-            if quality := row.quality.get(labels):
-                hit = f"{_format_figure(quality.hit, 1)} of {quality.runs}"
-                cells = (
-                    _format_figure(quality.roc, 2),
-                    _format_figure(quality.pr, 2),
-                    _format_figure(quality.precision, 2),
-                    hit,
-                )
-            rows.append((labels, row.detector, str(row.seeds), *cells))
-    attacks = ", ".join(f"{count} by the {labels} labels" for labels, count in comparison.attacks.items())
-    changed = f"{comparison.changed} scores differ" if comparison.changed else "all scores are equal"
-    lines = [
-        f"{comparison.events} events; attacks: {attacks}. 95 % intervals in brackets.",
-        "",
-        *markdown.table(rows[0], rows[1:], aligned=True),
-        "",
-        f'With every "stratus", every user agent and {comparison.renamed} names replaced, {changed}.',
-    ]
-    if not all(row.seeds for row in comparison.rows):
-        lines.append(f"The missing detectors need the extra `baselines`: {install_command('baselines')}")
-    return "\n".join(lines)
-
-
 def format_summaries(summaries: Mapping[str, Summary]) -> str:
     """Return a column for each summary: the totals, and then each kind of episode."""
     totals = [(name, *map(cell, summaries.values())) for name, cell in _ROWS.items()]
@@ -73,7 +41,8 @@ def format_summaries(summaries: Mapping[str, Summary]) -> str:
     return "\n".join(lines)
 
 
-def _format_figure(figure: Figure, digits: int) -> str:
+def format_figure(figure: Figure, digits: int) -> str:
+    """Return a value with its interval in brackets."""
     return f"{figure.value:.{digits}f} ({figure.low:.{digits}f}-{figure.high:.{digits}f})"
 
 

@@ -11,7 +11,6 @@ from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 if TYPE_CHECKING:
     from sightline_signing.policy.spec import Rule
 
-KIND = CLUSTER_POLICY  # a released name
 Format = Literal["bundle", "legacy"]
 
 

@@ -5,13 +5,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import pick, pick_list, pick_text
-from sightline_signing.predicates import PROVENANCE_TYPES
 from sightline_signing.provenance.writer import COMMIT
 
 if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim
 
-TYPES = PROVENANCE_TYPES  # a released name
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]*/[^@]*)(?:@(.*))?", re.DOTALL)
 _MAX_BUILDER_ID_LENGTH = 1024
 

@@ -13,7 +13,6 @@ from sightline_signing.registry.references import parse_image
 from sightline_signing.verification import codes
 from sightline_signing.verification.refusals import RefusalError, quote
 from sightline_signing.verification.results import Claim
-from sightline_signing.verification.sources import check_source  # noqa: F401 - a released name
 
 if TYPE_CHECKING:
     from sightline_signing.policy.spec import Rule

@@ -7,6 +7,4 @@ state of each point.
 
 from sightline_vault.lint.runner import LintResult, lint
 
-__all__ = ["Judgement", "LintResult", "lint"]
-
-Judgement = LintResult  # its former name
+__all__ = ["LintResult", "lint"]

@@ -4,5 +4,3 @@ from sightline_vault.rollout.runner import roll
 from sightline_vault.rollout.steps import ClusterStatus, Done, Pod, Replace, Wait, next_step, order
 
 __all__ = ["ClusterStatus", "Done", "Pod", "Replace", "Wait", "next_step", "order", "roll"]
-
-Standing = ClusterStatus  # its former name

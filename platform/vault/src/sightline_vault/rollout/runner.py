@@ -4,7 +4,6 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.renamed_arguments import renamed_arguments
 from sightline_vault.rollout.steps import Done, Replace, next_step, order
 
 if TYPE_CHECKING:
@@ -13,7 +12,6 @@ if TYPE_CHECKING:
 EVERY_S = 2.0
 
 
-@renamed_arguments(healthy="find_problem", tell="report")
 def roll(
     cluster: Kubectl,
     *,
@@ -38,9 +36,8 @@ def roll(
     """
     replaced, reported, began = 0, "", clock()
     announced: set[str] = set()
-    read_status = getattr(cluster, "standing", None) or cluster.read_status  # its former name
     while True:
-        status = read_status()
+        status = cluster.read_status()
         outdated = [pod.name for pod in order(status)] if status is not None else []
         if not announced.issuperset(outdated):
             report(f"to restart: {', '.join(outdated)}")

@@ -2,8 +2,6 @@
 
 from dataclasses import dataclass
 
-from sightline_core.renamed_arguments import renamed_arguments
-
 
 @dataclass(frozen=True, slots=True)
 class Pod:
@@ -33,8 +31,6 @@ class ClusterStatus:
         """Return whether a pod has an old revision."""
         return pod.revision != self.revision
 
-    stale = is_outdated  # its former name
-
 
 @dataclass(frozen=True, slots=True)
 class Wait:
@@ -59,7 +55,6 @@ class Done:
 Step = Wait | Replace | Done
 
 
-@renamed_arguments(standing="status")
 def next_step(status: ClusterStatus) -> Step:
     """Return the next step. Only one server is restarted at a time, and the leader last.
 
@@ -81,7 +76,6 @@ def next_step(status: ClusterStatus) -> Step:
     return Replace(rest[0], "leader, all others are done" if rest[0].active else "standby")
 
 
-@renamed_arguments(standing="status")
 def order(status: ClusterStatus) -> list[Pod]:
     """Return the outdated pods in the order of their restart."""
     outdated = [pod for pod in status.pods if status.is_outdated(pod)]

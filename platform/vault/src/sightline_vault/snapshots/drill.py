@@ -169,6 +169,3 @@ def _read_data(root: VaultClient, canary: str) -> tuple[frozenset[str], dict[str
     secret = (root.read(canary) or {}).get("data") if canary else None
     value = secret.get("data") if isinstance(secret, dict) else None
     return policies, mounts, hash_canary(value) if value else ""
-
-
-judged, late = check_restored, check_objectives  # their former names

@@ -55,14 +55,8 @@ class Datadog:
     span_s: int = SPAN_S
     requests: int = field(default=0, init=False)
 
-    @property
-    def asked(self) -> int:
-        """The former name of `requests`."""
-        return self.requests
-
-    def history(self, slo: Slo, backend: Backend | None = None) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the bad events and all events of each minute; None if the SLI does not count events."""
-        del backend  # a released argument without effect
         sli = slo.sli.get(Backend.DATADOG)
         if not isinstance(sli, Events):
             return None

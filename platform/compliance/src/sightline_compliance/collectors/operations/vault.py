@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from sightline_vault.lint import Judgement
+    from sightline_vault.lint import LintResult
     from sightline_vault.model import VaultClusterSpec
 
 POINTS_BY_CHECK = {
@@ -37,7 +37,7 @@ _AUTOPILOT = 18
 """The one point that only a spec shows. Without one, the other points of its check still count."""
 
 
-def _lint_vault(project: Project) -> Judgement:
+def _lint_vault(project: Project) -> LintResult:
     """Return what the linter says of the spec and the manifests.
 
     Raises:
@@ -85,13 +85,13 @@ def report_findings(name: str, project: Project, further: Iterable[str] = (), **
     return Result(summary, problems, facts, exceptions=[risk for risk in exceptions if risk not in apparent])
 
 
-def _collect(project: Project) -> Judgement:
+def _collect(project: Project) -> LintResult:
     vault = project.operations.vault
     return _lint_texts(read_files(project, [*filter(None, [vault.spec]), *vault.manifests]), project.now.date())
 
 
 @lru_cache(maxsize=4)
-def _lint_texts(texts: Texts, today: date) -> Judgement:
+def _lint_texts(texts: Texts, today: date) -> LintResult:
     from sightline_vault.lint import lint
 
     linted = lint(dict(texts), today)
@@ -113,7 +113,7 @@ def _find_check(code: str) -> str:
     return next((name for name, numbers in POINTS_BY_CHECK.items() if number in numbers), "vault-hardening")
 
 
-def _belongs(finding: Diagnostic, linted: Judgement, name: str) -> bool:
+def _belongs(finding: Diagnostic, linted: LintResult, name: str) -> bool:
     """Whether a finding is a problem of a check: if it fails a point, is an error, or its suppression has lapsed."""
     code = find_code(finding)
     fails_point = any(code in result.codes for result in linted.score.results)

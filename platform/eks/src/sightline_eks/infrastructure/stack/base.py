@@ -8,7 +8,6 @@ import aws_cdk as cdk
 from aws_cdk import aws_iam
 
 from sightline_aws import iam
-from sightline_aws.iam import trust_service  # noqa: F401 - a released name
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.model.component import Json
 

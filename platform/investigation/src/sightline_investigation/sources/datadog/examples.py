@@ -10,7 +10,6 @@ from urllib.parse import quote, urlencode
 
 from sightline_datadog.names import normalize_resource
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
-from sightline_datadog.sites import find_app as find_app  # noqa: PLC0414 - a released name
 from sightline_investigation.actions import add_action
 from sightline_investigation.error_texts import CANCELLED
 from sightline_investigation.journeys.runs import SERVICE

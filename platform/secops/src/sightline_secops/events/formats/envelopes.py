@@ -60,13 +60,6 @@ def are_bare(values: Iterable[tuple[object, str]]) -> bool:
     return True
 
 
-def unwrap(value: object, origin: str, records: list[Record | Rejected], depth: int = 0) -> None:
-    """Append the records in a JSON value to `records`, and then the rejected ones. This is a released name."""
-    unwrapper = Unwrapper()
-    unwrapper.add(value, origin, depth=depth)
-    records += [*map(Record._make, unwrapper.records), *unwrapper.rejected]
-
-
 class Unwrapper:
     """Collects the records in the values of one chunk.
 

@@ -12,8 +12,10 @@ from importlib.util import find_spec
 
 import numpy as np
 
-from sightline_secops.bench.metrics import Floats, Quality, measure
-from sightline_secops.bench.public_dataset import LabelledSet, read_events, rename
+from benchmarks.detector.public_dataset import LabelledSet, read_events, rename
+from benchmarks.detector.ranking import Floats, Quality, measure
+from sightline_core.outputs import markdown
+from sightline_secops.bench.tables import format_figure
 from sightline_secops.detection.detector import Detector
 from sightline_secops.model.events import Event
 from sightline_secops.model.settings import Settings
@@ -150,6 +152,35 @@ def compare(labelled: LabelledSet, seeds: int) -> Comparison:
     changed = int(np.count_nonzero(after[start:] != scorings["Sightline"][0][start:]))
     attacks = {kind: sum(map(bool, runs)) for kind, runs in labels.items()}
     return Comparison(len(events) - start, attacks, tuple(rows), renamed, changed)
+
+
+def format_comparison(comparison: Comparison) -> str:
+    """Return the detectors' quality, and the result of the renaming."""
+    rows = [("labels", "detector", "seeds", "ROC", "PR", "precision in top 1 %", "runs in top 5 %")]
+    for labels in comparison.attacks:
+        for row in comparison.rows:
+            cells = ("" if row.seeds else "not installed", "", "", "")
+            if quality := row.quality.get(labels):
+                hit = f"{format_figure(quality.hit, 1)} of {quality.runs}"
+                cells = (
+                    format_figure(quality.roc, 2),
+                    format_figure(quality.pr, 2),
+                    format_figure(quality.precision, 2),
+                    hit,
+                )
+            rows.append((labels, row.detector, str(row.seeds), *cells))
+    attacks = ", ".join(f"{count} by the {labels} labels" for labels, count in comparison.attacks.items())
+    changed = f"{comparison.changed} scores differ" if comparison.changed else "all scores are equal"
+    lines = [
+        f"{comparison.events} events; attacks: {attacks}. 95 % intervals in brackets.",
+        "",
+        *markdown.table(rows[0], rows[1:], aligned=True),
+        "",
+        f'With every "stratus", every user agent and {comparison.renamed} names replaced, {changed}.',
+    ]
+    if not all(row.seeds for row in comparison.rows):
+        lines.append("To add the missing detectors, run: .venv/bin/uv pip install --group baselines")
+    return "\n".join(lines)
 
 
 def _score(events: Sequence[Event], settings: Settings) -> Floats:

@@ -1,33 +1,23 @@
-"""Trials on the generated company for many seeds, and what they add up to."""
+"""What several trials of the detector add up to."""
 
-import multiprocessing
-import os
-import signal
+import math
 import statistics
-from collections.abc import Iterator, Sequence
-from concurrent.futures import ProcessPoolExecutor
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Literal, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 
-from sightline_secops.bench.generator import POISONING, Episodes, generate
-from sightline_secops.bench.metrics import Figure, estimate_share
-from sightline_secops.bench.trial import EpisodeResult, Trial, run_trial
-from sightline_secops.model.settings import Settings
-
-Scenario = Literal["normal", "threefold", "changes"]
-"""`changes` has a roll-out and slow poisoning besides the episodes."""
+from sightline_secops.bench.generator import POISONING
+from sightline_secops.bench.trial import EpisodeResult, Trial
 
 
-class TrialJob(NamedTuple):
-    """One run to generate and to try."""
+class Figure(NamedTuple):
+    """A measured value and its 95 % interval."""
 
-    scenario: Scenario
-    seed: int
-    events: int
-    episodes: Episodes
-    settings: Settings
+    value: float
+    low: float
+    high: float
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,31 +56,6 @@ class Summary:
     poisoning: Tally | None
     sessions: int = 0
     sessions_raised: int = 0
-
-
-def run_jobs(jobs: Sequence[TrialJob]) -> Iterator[Trial]:
-    """Yield the trial of each job, in order, from one process for each CPU, and at most eight."""
-    workers = min(len(jobs), os.cpu_count() or 1, 8)
-    if workers < 2:
-        yield from map(run_job, jobs)
-        return
-    # Ctrl-C reaches the workers too, and ends them without a traceback each.
-    pool = ProcessPoolExecutor(
-        workers, multiprocessing.get_context("spawn"), signal.signal, (signal.SIGINT, signal.SIG_DFL)
-    )
-    try:
-        yield from pool.map(run_job, jobs)
-    finally:
-        pool.shutdown(cancel_futures=True)
-
-
-def run_job(job: TrialJob) -> Trial:
-    """Generate a run and try the detector on it."""
-    threefold, changes = job.scenario == "threefold", job.scenario == "changes"
-    run = generate(
-        job.seed, events=job.events, episodes=job.episodes, threefold=threefold, roll_out=changes, poisoning=changes
-    )
-    return run_trial(run.batches(), run.episodes, job.settings, run.roll_out, run.sessions)
 
 
 def summarise(trials: Sequence[Trial], budget: int) -> Summary:
@@ -137,3 +102,13 @@ def _estimate_found(runs: Sequence[Tally]) -> Figure:
     drawn = np.random.default_rng(0).integers(len(runs), size=(1000, len(runs)))
     low, high = np.quantile(found[drawn].sum(axis=1) / np.maximum(episodes[drawn].sum(axis=1), 1), [0.025, 0.975])
     return Figure(plain.value, min(plain.low, float(low)), max(plain.high, float(high)))
+
+
+def estimate_share(hits: int, total: int) -> Figure:
+    """Return a share with Wilson's interval; of no trials, 0 with the interval from 0 to 1."""
+    if not total:
+        return Figure(0.0, 0.0, 1.0)
+    z, share = 1.96, hits / total
+    middle = (hits + z * z / 2) / (total + z * z)
+    half = z * math.sqrt(total * share * (1 - share) + z * z / 4) / (total + z * z)
+    return Figure(share, max(0.0, middle - half), min(1.0, middle + half))

@@ -8,7 +8,8 @@ would no longer be held out.
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from sightline_secops.bench.attacks import additional, basic, mitre_aws, mitre_services, reserve_aws, reserve_services
+from benchmarks.detector.attacks import additional, mitre_aws, mitre_services, reserve_aws, reserve_services
+from sightline_secops.bench import attacks
 
 if TYPE_CHECKING:
     from sightline_secops.bench.company.script_player import Script
@@ -20,7 +21,7 @@ def _mix(aws: Sequence[Script], services: Sequence[Script]) -> tuple[Script, ...
 
 
 ATTACK_SETS: Mapping[str, tuple[Script, ...]] = {
-    "development": basic.SCRIPTS,
+    "development": attacks.SCRIPTS,
     "development-2": additional.SCRIPTS,
     "development-3": _mix(mitre_aws.SCRIPTS, mitre_services.SCRIPTS),
     "reserve": _mix(reserve_aws.SCRIPTS, reserve_services.SCRIPTS),

@@ -7,22 +7,15 @@ except that the average precision takes them as one threshold, as scikit-learn d
 import math
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
+from sightline_secops.bench.summary import Figure
+
 type Floats = NDArray[np.float64]
 
 _RESAMPLES = 500
-
-
-class Figure(NamedTuple):
-    """A measured value and its 95 % interval."""
-
-    value: float
-    low: float
-    high: float
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,16 +63,6 @@ def measure(scorings: Sequence[Floats], runs: Sequence[str], clusters: Sequence[
     low, high = np.quantile(samples, [0.025, 0.975], axis=0)
     roc, pr, precision, hit = (Figure(*map(float, figure)) for figure in zip(values, low, high, strict=True))
     return Quality(roc, pr, precision, hit, attacks)
-
-
-def estimate_share(hits: int, total: int) -> Figure:
-    """Return a share with Wilson's interval; of no trials, 0 with the interval from 0 to 1."""
-    if not total:
-        return Figure(0.0, 0.0, 1.0)
-    z, share = 1.96, hits / total
-    middle = (hits + z * z / 2) / (total + z * z)
-    half = z * math.sqrt(total * share * (1 - share) + z * z / 4) / (total + z * z)
-    return Figure(share, max(0.0, middle - half), min(1.0, middle + half))
 
 
 def _measure_once(
