@@ -15,9 +15,9 @@ export PATH := $(CURDIR)/.tools/bin:$(PATH)
 unexport PYTHONDONTWRITEBYTECODE
 # One worker for each core. A file's tests stay in one worker, and a folder's files together, so fixtures are built once.
 PARALLEL := -n 2 --dist loadfile --no-loadscope-reorder
-QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
+QUICK := -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
-.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated test-lowest lint format docs pictures types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated test-lowest test-python-3.15 lint format docs pictures types install browser tools lock update bench images release compose-test clean
 
 help: # list the main targets: those whose comment starts with a double hash
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
@@ -26,7 +26,7 @@ demo: install browser ## run the shop, break it, and show the alert and its caus
 	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo $(ARGS)
 
 test: install ## the quick tests of every area (ARGS=tests/slo)
-	@$(CLEAN) $(if $(ARGS),$(QUICK) $(PARALLEL) $(ARGS),.make/test $(QUICK))
+	@$(CLEAN) $(if $(ARGS),$(PY) $(QUICK) $(PARALLEL) $(ARGS),.make/test $(PY) $(QUICK))
 
 test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area; COSTLY=1 only the costly tests; RESUME=1 goes on)
 	@$(CLEAN) .make/test-all $(if $(RESUME),--resume) $(if $(COSTLY),--costly) $(AREA)
@@ -74,6 +74,10 @@ test-isolated: install browser # the tests of each extra in an environment with 
 
 test-lowest: install # telemetry, the backend and the plugin with the lowest versions that pyproject.toml allows (ARGS=--short)
 	@$(CLEAN) $(PY) .make/lowest $(ARGS)
+
+test-python-3.15: install # the quick tests on Python 3.15, in an environment of their own
+	@PYTHON=python3.15 .make/python .run/python-3.15
+	@$(CLEAN) .make/test .run/python-3.15/bin/python $(QUICK)
 
 lint: install ## ruff, mypy, import-linter, deptry, and Biome for the console
 	@.venv/bin/ruff format --check --quiet $(SOURCES) || { echo "run: make format" >&2; exit 1; }

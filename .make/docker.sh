@@ -71,7 +71,7 @@ copy_ca_bundle() {
     if [ -n "$bundle" ] && [ -f "$bundle" ]; then mkdir -p .docker && cp "$bundle" .docker/ca-bundle.crt; fi
 }
 
-# build_base IMAGE [PACKAGES]: Debian with Python and these packages (with commas; default: PostgreSQL and Redis).
+# build_base IMAGE [PACKAGES]: Debian with conda-forge's Python and these packages (with commas; default: PostgreSQL and Redis).
 # SIGHTLINE_ROOTFS names a folder that keeps its files.
 build_base() {
     if ! docker image inspect "$1" >/dev/null 2>&1; then
@@ -80,8 +80,14 @@ build_base() {
         packages=${2-postgresql,redis-server}
         # debootstrap removes its own folder when it has finished.
         if [ ! -d "$root/usr" ] || [ -d "$root/debootstrap" ]; then
-            debootstrap --variant=minbase --include="python3,python3-venv,ca-certificates${packages:+,$packages}" bookworm "$root" >"$work/debootstrap.log" 2>&1 \
+            debootstrap --variant=minbase --include="ca-certificates${packages:+,$packages}" bookworm "$root" >"$work/debootstrap.log" 2>&1 \
                 || { tail -n 3 "$work/debootstrap.log" >&2; exit 2; }
+        fi
+        # Debian's own Python is too old.
+        if [ ! -L "$root/usr/local/bin/python3" ]; then
+            micromamba create --yes --prefix "$root/opt/python" --relocate-prefix /opt/python --always-copy --override-channels \
+                --channel conda-forge "python=$(cat .python-version)" >"$work/python.log" 2>&1 || { tail -n 3 "$work/python.log" >&2; exit 2; }
+            ln -s /opt/python/bin/python3 "$root/usr/local/bin/python3"
         fi
         tar -C "$root" --exclude=./var/cache/apt/archives --exclude='./var/lib/apt/lists/*_*' --exclude=./usr/share/doc --exclude=./usr/share/man --exclude=./usr/share/locale -c . \
             | docker import - "$1" >/dev/null

@@ -23,7 +23,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import orjson
+import msgspec
 
 from sightline_core.garbage_collector import pause_collection
 from sightline_secops.bench.generator import generate
@@ -95,7 +95,7 @@ def main() -> None:
         print(f"the JSON alone: {speed.events / parse_s:,.0f} a second, {speed.wall_s / parse_s:.1f} times as many")
         _write_calls(trail / "logs", options.events, _whole_call)
         whole = _run("replay", trail / "logs", "--state", trail / "state")
-        print(f"CloudTrail records of {len(orjson.dumps(_whole_call(1))) / 1000:.1f} kB: {whole}")
+        print(f"CloudTrail records of {len(msgspec.json.encode(_whole_call(1))) / 1000:.1f} kB: {whole}")
         _write_calls(crowd / "logs", options.actors, _call)
         memory = _run("replay", crowd / "logs", "--state", crowd / "state")
         print(f"a new actor in every event: {memory}")
@@ -163,7 +163,7 @@ def _parse(logs: Path) -> float:
     began = time.process_time()
     for file in logs.rglob("*.gz"):
         for line in gzip.decompress(file.read_bytes()).splitlines():
-            orjson.loads(line)
+            msgspec.json.decode(line)
     return time.process_time() - began
 
 
@@ -171,7 +171,9 @@ def _write_calls(logs: Path, count: int, make: Callable[[int], object]) -> None:
     logs.mkdir(parents=True)
     for first in range(0, count, CALLS_PER_HOUR):
         records = [make(number) for number in range(first, min(first + CALLS_PER_HOUR, count))]
-        (logs / f"{first:09}.json.gz").write_bytes(gzip.compress(orjson.dumps({"Records": records}), compresslevel=1))
+        (logs / f"{first:09}.json.gz").write_bytes(
+            gzip.compress(msgspec.json.encode({"Records": records}), compresslevel=1)
+        )
 
 
 def _call(number: int) -> dict[str, Any]:

@@ -1,6 +1,6 @@
 # The image of `sightline journeys`: docker build -f synthetics/Dockerfile -t localhost/sightline-journeys .
 #
-# BASE_IMAGE can be any Debian image with Python 3.11+ and its venv module.
+# BASE_IMAGE can be any Debian image with Python 3.14+ and its venv module.
 ARG BASE_IMAGE=python:3.14-slim
 
 FROM ${BASE_IMAGE} AS build

@@ -13,10 +13,6 @@ jobs:
     timeout-minutes: 50
     permissions:
       contents: read
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.11", "3.13", "3.14"]
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -24,10 +20,10 @@ jobs:
           fetch-depth: 0 # some tests run the code of earlier releases
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          # 3.11 is for the lowest versions. The last one is the default.
+          # 3.15 is for the last step. The last one is the default.
           python-version: |
-            3.11
-            ${{ matrix.python }}
+            3.15
+            3.14
       - uses: ./.github/actions/tools
         with:
           cache: ci
@@ -43,7 +39,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.14"]
+        python: ["3.14", "3.15"]
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:

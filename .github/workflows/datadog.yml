@@ -33,6 +33,9 @@ jobs:
           ref: datadog-snapshot
           path: kept
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       - run: .venv/bin/sightline check
       # The log has the full plan. Errors fail the job; changes do not.
@@ -68,6 +71,9 @@ jobs:
         continue-on-error: true
         with:
           name: plan
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - if: hashFiles('plan.md') != ''
         run: make --no-print-directory .venv/.installed
       - if: hashFiles('plan.md') != ''
@@ -86,6 +92,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       - run: .venv/bin/sightline check
       # Apply the plan that the log shows. A saved plan is refused if its objects have changed since.
@@ -135,6 +144,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       - id: look
         run: |
@@ -168,6 +180,9 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: drift
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       - run: |
           if [ "$CODE" = 1 ]; then

@@ -20,9 +20,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          # 3.11 is for the lowest versions. The last one is the default.
+          # 3.15 is for the last step. The last one is the default.
           python-version: |
-            3.11
+            3.15
             3.14
       - uses: ./.github/actions/tools
         with:

@@ -51,6 +51,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - name: Build the helper image
         run: |
           read -ra options <<< "$OPTIONS"
@@ -140,7 +143,7 @@ jobs:
           tar -xf "$RUNNER_TEMP/second/dist.tar" -C dist/second
           .venv/bin/sightline slsa reproduce dist/first dist/second
       - name: Install syft by its checksum, as the action for users does
-        run: GITHUB_ACTION_PATH="$PWD/.github/actions/sign" SBOM=true IMAGES=all REF="" .github/actions/sign/install
+        run: GITHUB_ACTION_PATH="$PWD/.github/actions/sign" PYTHON=python3 SBOM=true IMAGES=all REF="" .github/actions/sign/install
       - run: make release ARGS="sbom --out dist/first"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:

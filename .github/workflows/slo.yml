@@ -18,6 +18,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       - run: .venv/bin/sightline slo validate slo/specs
       - run: .venv/bin/sightline slo compile slo/specs > slo.json
@@ -39,6 +42,9 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
       - run: make --no-print-directory .venv/.installed
       # If the repository has a history of the SLIs, the comment also shows which alerts would have paged.
       - if: hashFiles('slo/history.parquet') != ''

@@ -19,9 +19,7 @@ jobs:
           fetch-depth: 0 # some tests run the code of earlier releases
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: |
-            3.11
-            3.14
+          python-version: "3.14"
       - uses: ./.github/actions/tools
         with:
           cache: ci
@@ -39,9 +37,7 @@ jobs:
           fetch-depth: 0 # some tests run the code of earlier releases
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: |
-            3.11
-            3.14
+          python-version: "3.14"
       - uses: ./.github/actions/tools
         with:
           cache: all
@@ -73,9 +69,7 @@ jobs:
           fetch-depth: 0 # some tests run the code of earlier releases
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: |
-            3.11
-            3.14
+          python-version: "3.14"
       - uses: ./.github/actions/tools
         with:
           cache: all

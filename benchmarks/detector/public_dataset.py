@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Literal
 
-import orjson
+import msgspec
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events.raw_reader import read_records
@@ -100,7 +100,7 @@ def read_events(records: Sequence[Record]) -> list[Event]:
     """Return the events of raw records, read from a file as `sightline secops replay` would."""
     with tempfile.TemporaryDirectory() as name:
         file = Path(name) / "records.jsonl"
-        file.write_bytes(b"".join(orjson.dumps(record) + b"\n" for record in records))
+        file.write_bytes(b"".join(msgspec.json.encode(record) + b"\n" for record in records))
         return [event for batch in EventStream([str(file)]).read() for event in batch]
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-import orjson
+import msgspec
 
 from growth_cases import CaseError, Workload
 from growth_cases.running import time_command
@@ -36,14 +36,14 @@ class Server:
     def send(self, method: str, path: str, body: Any = None, port: str = "api") -> Any:
         """Return the JSON of a successful response. A body of bytes is msgpack."""
         packed = isinstance(body, bytes)
-        content = body if packed or body is None else orjson.dumps(body)
+        content = body if packed or body is None else msgspec.json.encode(body)
         connection = self._connections[port]
         connection.request(method, path, content, {"Content-Type": f"application/{'msgpack' if packed else 'json'}"})
         response = connection.getresponse()
         text = response.read()
         if response.status >= 300:
             raise CaseError(f"{method} {path}: {response.status} {text[:300].decode()}")
-        return orjson.loads(text or b"null")
+        return msgspec.json.decode(text or b"null")
 
     def evaluate(self) -> None:
         """Evaluate all monitors once."""

@@ -1,6 +1,6 @@
 # The detector, for the key `secops` of an EKS spec: make images ARGS=secops
 #
-# BASE_IMAGE can be any Debian-like image with Python 3.11+ and its venv module.
+# BASE_IMAGE can be any Debian-like image with Python 3.14+ and its venv module.
 ARG BASE_IMAGE=python:3.14-slim
 
 FROM ${BASE_IMAGE} AS build

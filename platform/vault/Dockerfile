@@ -1,6 +1,6 @@
 # The helper image, for the sidecars and jobs of the Vault chart: make images ARGS=vault-helper
 #
-# BASE_IMAGE can be any Debian-like image with Python 3.11+ and its venv module.
+# BASE_IMAGE can be any Debian-like image with Python 3.14+ and its venv module.
 ARG BASE_IMAGE=python:3.14-slim
 
 FROM ${BASE_IMAGE} AS build

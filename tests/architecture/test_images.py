@@ -84,8 +84,12 @@ def test_bad_input_is_refused_before_the_build(tmp_path: Path, arguments: list[s
 def registry(tmp_path: Path) -> Iterator[str]:
     """Serve an empty registry, and give its address."""
     program = shutil.which("docker-registry")
-    if program is None or os.geteuid() != 0 or not all(map(shutil.which, ("docker", "dockerd", "debootstrap"))):
-        pytest.skip("needs root and Debian's docker.io, docker-registry and debootstrap")
+    if (
+        program is None
+        or os.geteuid() != 0
+        or not all(map(shutil.which, ("docker", "dockerd", "debootstrap", "micromamba")))
+    ):
+        pytest.skip("needs root, micromamba and Debian's docker.io, docker-registry and debootstrap")
     address = f"127.0.0.1:{ports.free(1)[0]}"
     settings = {"version": "0.1", "storage": {"inmemory": {}}, "http": {"addr": address}}
     (tmp_path / "registry.yml").write_text(yaml.safe_dump(settings))

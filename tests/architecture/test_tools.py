@@ -289,7 +289,7 @@ def test_packages_of_npm_are_installed_once_or_named(checkout: Checkout) -> None
     folder = checkout.module.with_name("service")
     folder.mkdir()
     (folder / "package-lock.json").write_text("{}")
-    assert "no service, and no Node.js 24" in checkout.run("service").stderr
+    assert "no service, and no Node.js 26" in checkout.run("service").stderr
     (checkout.root / ".make/node").symlink_to(checkout.program("find-node", f"echo {checkout.path}"))
     checkout.program("node", 'cat "$NODE_PATH/$1"')
     checkout.program("npm", "exit 1")

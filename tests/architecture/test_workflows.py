@@ -1,6 +1,7 @@
 """The workflows, held to what the commands know and to what each job may do."""
 
 import re
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +14,9 @@ from sightline_kube.runbooks.sightline_commands import wrong_call
 
 ROOT = Path(__file__).resolve().parents[2]
 WORKFLOWS = {path.name: yaml.safe_load(path.read_text()) for path in sorted((ROOT / ".github/workflows").glob("*.yml"))}
+TEMPLATES = {
+    path.name: yaml.safe_load(path.read_text()) for path in ROOT.glob("platform/project/src/*/templates/*workflow.tmpl")
+}
 JOBS = [
     pytest.param(file, name, job, id=f"{file}-{name}")
     for file, workflow in WORKFLOWS.items()
@@ -65,6 +69,15 @@ def test_a_job_has_minimal_permissions(file: str, name: str, job: dict[str, Any]
         assert "${{" not in step.get("run", "")
         if step.get("uses", "").startswith("actions/checkout") and name != "keep":
             assert step["with"]["persist-credentials"] is False
+
+
+@pytest.mark.parametrize("file", [*WORKFLOWS, *TEMPLATES])
+def test_a_job_sets_up_python_before_it_needs_it(file):
+    """The runners' own Python is too old."""
+    for job in (WORKFLOWS | TEMPLATES)[file]["jobs"].values():
+        steps = [step.get("uses", "") + step.get("run", "") for step in job["steps"]]
+        before = "\n".join(takewhile(lambda step: not step.startswith("actions/setup-python@"), steps))
+        assert re.findall(r"\bmake\b|\bpipx\b|\.ci/run|\.venv", before) == []
 
 
 def test_a_fork_needs_no_secrets() -> None:

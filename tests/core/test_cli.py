@@ -14,7 +14,6 @@ import pytest
 from sightline_core import cli
 from sightline_core.commands import GROUP, Command, LazyGroup
 from sightline_core.errors import SightlineError
-from tests.support.versions import is_older
 
 
 def _exit_with(code: int) -> Callable[[], int]:
@@ -174,7 +173,7 @@ class TestExitCodes:
 
     def test_of_no_command_is_2_with_help(self, capsys: pytest.CaptureFixture[str]) -> None:
         """`sightline` alone prints its help."""
-        assert cli.run([]) == (0 if is_older("click", "8.2") else 2)
+        assert cli.run([]) == 2
         assert "Start:" in capsys.readouterr().out
 
     def test_main_exits(self, register: Callable[..., None]) -> None:

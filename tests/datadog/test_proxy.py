@@ -1,6 +1,5 @@
 """Every client of Datadog in a company's network: a real CONNECT proxy with a login, and TLS with a private CA."""
 
-import gc
 import select
 import shutil
 import socket
@@ -23,14 +22,10 @@ from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import RawHandler, create_tls, serve_handler
-from tests.support.versions import is_older
 
 HOST = "datadog.invalid"
 LOGIN = "me:s3cret%2F%C3%A4"
 BUNDLES = ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
-# With the lowest urllib3, an early Python 3.11 leaves a proxy's refusal open until it is collected.
-LEAKS_SOCKETS = is_older("urllib3", "2.3")
-pytestmark = [pytest.mark.filterwarnings("ignore:unclosed <socket:ResourceWarning")] if LEAKS_SOCKETS else []
 
 
 @pytest.fixture(autouse=True)
@@ -87,8 +82,6 @@ def company(tmp_path, monkeypatch):
         seen.url = address.replace("127.0.0.1", HOST)
         monkeypatch.setenv("HTTPS_PROXY", seen.proxy.replace("://", f"://{LOGIN}@"))
         yield seen
-    if LEAKS_SOCKETS:
-        gc.collect()  # or the warning fails a later test
 
 
 def send_to_api(url):

@@ -103,7 +103,7 @@ def test_a_command_of_the_manual_installs_what_compiles(command: str, machine: M
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("extra", ["demo", "all"])
 def test_the_pip_of_this_python_resolves_the_large_extras(extra: str, machine: Machine) -> None:
-    """Python 3.11 comes with pip 23.2, which reports a conflict in the ranges of OpenTelemetry's packages."""
+    """OpenTelemetry's packages require each other's exact version, which a resolver must find in our ranges."""
     done = machine.run(f"pip install --dry-run '{machine.clone}[{extra}]'")
     assert done.returncode == 0, done.stderr
 
@@ -112,9 +112,11 @@ def test_the_pip_of_this_python_resolves_the_large_extras(extra: str, machine: M
 def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     """`.github/actions/setup` in a repository that holds only specs."""
     action = yaml.safe_load((ROOT / ".github/actions/setup/action.yml").read_text())
-    (step,) = action["runs"]["steps"]
+    _, step = action["runs"]["steps"]
     here = {"GITHUB_ACTION_PATH": f"{machine.clone}/.github/actions/setup", "RUNNER_TEMP": str(machine.folder)}
-    done = machine.run(step["run"], **here, GITHUB_PATH=f"{machine.folder}/path", EXTRAS="", REF="v0.1.7")
+    done = machine.run(
+        step["run"], **here, GITHUB_PATH=f"{machine.folder}/path", EXTRAS="", PYTHON=sys.executable, REF="v0.1.7"
+    )
     assert done.returncode == 0, done.stderr
     (added,) = (machine.folder / "path").read_text().split()
     assert machine.run(f"{added}/sightline --version").stdout == "sightline, version 0.1.7\n"

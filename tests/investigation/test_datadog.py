@@ -12,10 +12,10 @@ pytest.importorskip("starlette", reason="the extra `local` is not in this enviro
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
+from sightline_datadog.sites import find_app
 from sightline_investigation.model import Question
 from sightline_investigation.sources.datadog import investigate
 from sightline_investigation.sources.datadog.alerts import find_values
-from sightline_investigation.sources.datadog.examples import find_app
 from sightline_investigation.sources.datadog.peers import choose_naming
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.kit import add_log, add_span, running

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Any
 
 import msgspec
-import orjson
 from google.protobuf import json_format
 from google.protobuf.json_format import ParseError
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest
@@ -281,7 +280,7 @@ class Body:
     """A good body: as data, how it is written, and what its request says of it."""
 
     data: Any
-    encode: Encode = orjson.dumps
+    encode: Encode = msgspec.json.encode
     content_type: str = "application/json"
 
     def packed(self, data: Any) -> bytes | None:
@@ -393,7 +392,7 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ("api", "/api/local/v1/faults"): [Body({"faults": [{"kind": "429", "path": "/none", "times": 2}]})],
         ("api", "/api/local/v1/incidents"): [Body({"env": "demo", "alerts": [ALERT]})],
         ("api", "/api/local/v1/note"): [Body({"content": "See **the runbook**."})],
-        ("api", "/api/local/v1/security/incidents"): [Body(orjson.loads(orjson.dumps(delivery({}))))],
+        ("api", "/api/local/v1/security/incidents"): [Body(msgspec.json.decode(msgspec.json.encode(delivery({}))))],
         ("api", "/api/local/v1/security/incidents/{id}/triage"): [Body(EXPECTED)],
         ("api", "/api/local/v1/security/feedback/{id}/revoke"): [Body(SIGNED)],
         ("api", "/api/v1/metrics/{name}"): [Body({"unit": "second", "description": "Duration"})],

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import orjson
+import msgspec
 import urllib3
 
 from sightline_datadog.evaluate.source import SumRequest
@@ -124,9 +124,9 @@ class Running:
 
     def api(self, method: str, path: str, body: Any = None) -> Any:
         """Ask the API in JSON; it must agree."""
-        answer = self.send("api", method, path, b"" if body is None else orjson.dumps(body))
+        answer = self.send("api", method, path, b"" if body is None else msgspec.json.encode(body))
         assert answer.status < 300, (answer.status, answer.data)
-        return orjson.loads(answer.data)
+        return msgspec.json.decode(answer.data)
 
     def port(self, app: str) -> int:
         """Return a port's number."""

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 from unittest.mock import AsyncMock
 
-import orjson
+import msgspec
 import pytest
 from starlette.responses import Response
 
@@ -27,7 +27,9 @@ def vendor(backend: Running) -> Iterator[Client]:
     spans, logs = SpanColumns(), LogColumns()
     for number in range(1, 7):
         service = "web" if number <= 4 else "db"
-        own = orjson.dumps({"user.tier": "gold" if number % 3 else "free", "host.name": "a", "n": number}).decode()
+        own = msgspec.json.encode(
+            {"user.tier": "gold" if number % 3 else "free", "host.name": "a", "n": number}
+        ).decode()
         add_span(
             spans, at=AT, trace_lo=number, service=service, duration_ns=number * 10**6, error=number == 6, tags=own
         )
@@ -114,7 +116,7 @@ def test_refusals(vendor: Client, call: str, body: dict[str, Any], status: int, 
 
 
 def test_a_page_has_at_most_1000_records(backend: Running) -> None:
-    bodies = [orjson.dumps({"page": {"limit": limit}}) for limit in (1000, 1001)]
+    bodies = [msgspec.json.encode({"page": {"limit": limit}}) for limit in (1000, 1001)]
     assert [backend.send("api", "POST", "/api/v2/logs/events/search", body).status for body in bodies] == [200, 400]
 
 

@@ -5,7 +5,7 @@ import importlib
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 import pytest
 
 from sightline_local.api.downtime_schedules import find_period, is_active
@@ -129,5 +129,5 @@ def test_invalid_recurrences_are_rejected(backend: Running, wrong: dict[str, Any
     """So are too many recurrences, or none."""
     good = {"duration": "1d", "rrule": "FREQ=DAILY", "start": "2042-07-13T01:02:03"}
     for recurrences in ([{**good, **wrong}], [], [good] * 6, ["x"]):
-        answer = backend.send("api", "POST", "/api/v2/downtime", orjson.dumps(schedule(*recurrences)))
-        assert (answer.status, bool(orjson.loads(answer.data)["errors"])) == (400, True)
+        answer = backend.send("api", "POST", "/api/v2/downtime", msgspec.json.encode(schedule(*recurrences)))
+        assert (answer.status, bool(msgspec.json.decode(answer.data)["errors"])) == (400, True)

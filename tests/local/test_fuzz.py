@@ -6,7 +6,6 @@ from collections.abc import Callable
 from typing import Any
 
 import msgspec
-import orjson
 import pytest
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
@@ -57,9 +56,9 @@ def accepted(columns: SpanColumns | LogColumns) -> None:
     assert columns.to_batch().num_rows == len(columns)
     if isinstance(columns, SpanColumns):
         columns.select_measured(columns.to_batch())
-        assert all(isinstance(orjson.loads(tags), dict) for tags in columns.tags)
+        assert all(isinstance(msgspec.json.decode(tags), dict) for tags in columns.tags)
     else:
-        assert all(isinstance(orjson.loads(attribute), dict) for attribute in columns.attributes)
+        assert all(isinstance(msgspec.json.decode(attribute), dict) for attribute in columns.attributes)
 
 
 DECODERS: dict[str, tuple[Callable[[bytes], Any], list[bytes]]] = {
@@ -77,7 +76,7 @@ DECODERS: dict[str, tuple[Callable[[bytes], Any], list[bytes]]] = {
     ),
     "traces json": (
         lambda body: accepted(decode_traces(parse(ExportTraceServiceRequest, body, "application/json"))[0]),
-        [orjson.dumps(examples.otlp_traces())],
+        [msgspec.json.encode(examples.otlp_traces())],
     ),
     "gzip": (lambda body: decompress(body, "gzip"), [gzip.compress(b"hello")]),
 }
@@ -118,8 +117,8 @@ def test_spans_of_any_values_are_refused_or_stored(store: Store, spans: list[dic
 @given(st.dictionaries(TEXTS | st.sampled_from(
     ["timestamp", "date", "level", "status", "message", "service", "dd", "trace_id", "span_id", "dd.trace_id", "env"]
 ), JSON, max_size=6))  # fmt: skip
-@example({"message": orjson.loads(garbage.nested(300))})
-@example({"service": orjson.loads(garbage.nested(280)), "level": orjson.loads(garbage.nested(280))})
+@example({"message": msgspec.json.decode(garbage.nested(300))})
+@example({"service": msgspec.json.decode(garbage.nested(280)), "level": msgspec.json.decode(garbage.nested(280))})
 @example({"timestamp": "²", "trace_id": "-" + "f" * 31, "span_id": "-0000000000000ff"})
 @example({"timestamp": "9" * 400, "dd": {"trace_id": "9" * 20}})
 def test_log_records_of_any_values_become_rows(record: dict[str, Any]) -> None:

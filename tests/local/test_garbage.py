@@ -11,7 +11,6 @@ from typing import Any
 from urllib.parse import quote
 
 import msgspec
-import orjson
 import pytest
 import urllib3
 from starlette.datastructures import QueryParams
@@ -117,7 +116,7 @@ def test_numbers_beyond_every_type_are_refused_or_kept(world: World, number: str
         if body.content_type != "application/json":
             continue
         for data in _with_marks(body.data):
-            packed = orjson.dumps(data).replace(b'"MARK"', number.encode())
+            packed = msgspec.json.encode(data).replace(b'"MARK"', number.encode())
             answer = world.backend.send(app, method, place, packed, content_type="application/json")
             assert answer.status < 500, (app, path, packed, answer.data[:300])
             tidy(world, path, answer)
@@ -139,7 +138,7 @@ def tidy(world: World, path: str, answer: urllib3.BaseHTTPResponse) -> None:
     """Delete what garbage that was taken has made, or every list would grow."""
     if answer.status != 200 or path not in {"/api/v1/slo", "/api/v1/monitor", "/api/v1/dashboard"}:
         return
-    made = orjson.loads(answer.data)
+    made = msgspec.json.decode(answer.data)
     identity = made["data"][0]["id"] if path == "/api/v1/slo" else made["id"]
     assert world.backend.send("api", "DELETE", f"{path}/{identity}").status == 200
 
@@ -244,7 +243,7 @@ def test_unknown_ids_are_404_with_datadogs_body(world: World) -> None:
         for method in ("GET", "DELETE"):
             answer = world.backend.send("api", method, path)
             assert answer.status == 404
-            assert isinstance(orjson.loads(answer.data)["errors"], list)
+            assert isinstance(msgspec.json.decode(answer.data)["errors"], list)
 
 
 def test_content_types_that_otlp_does_not_know_are_415(world: World) -> None:
@@ -320,14 +319,14 @@ def test_ten_thousand_tags_are_refused_or_cut(world: World) -> None:
     answers = [
         send("agent", "PUT", "/v0.4/traces", examples.v04(span)),
         send("agent", "PUT", "/v0.5/traces", msgspec.msgpack.encode(examples.v05_data(span))),
-        send("otlp", "POST", "/v1/traces", orjson.dumps(traces), content_type=kind),
-        send("api", "POST", "/api/v2/series", orjson.dumps(series)),
-        send("api", "POST", "/api/v1/slo", orjson.dumps(examples.slo(tags=listed))),
+        send("otlp", "POST", "/v1/traces", msgspec.json.encode(traces), content_type=kind),
+        send("api", "POST", "/api/v2/series", msgspec.json.encode(series)),
+        send("api", "POST", "/api/v1/slo", msgspec.json.encode(examples.slo(tags=listed))),
     ]
     assert [answer.status for answer in answers] == [400] * 5
     assert all(map(has_reason, answers))
-    answer = send("otlp", "POST", "/v1/metrics", orjson.dumps(metrics), content_type=kind)
-    assert orjson.loads(answer.data)["partialSuccess"]["rejectedDataPoints"] == "4"
+    answer = send("otlp", "POST", "/v1/metrics", msgspec.json.encode(metrics), content_type=kind)
+    assert msgspec.json.decode(answer.data)["partialSuccess"]["rejectedDataPoints"] == "4"
     record = {**examples.log_records()[0], "ddtags": ",".join(listed)}
-    assert send("api", "POST", "/api/v2/logs", orjson.dumps([record])).status == 202
+    assert send("api", "POST", "/api/v2/logs", msgspec.json.encode([record])).status == 202
     is_whole(world.backend)

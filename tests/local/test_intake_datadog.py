@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import orjson
+import msgspec
 import pytest
 import zstandard
 from datadog.dogstatsd import DogStatsd
@@ -165,7 +165,9 @@ def vendor(both: Running) -> Iterator[Any]:
 def test_logs_of_datadogs_client(both: Running, vendor: Any, packing: str) -> None:
     """`/api/v2/logs` in each of its encodings; `ddtags` are fields, a JSON message is the record."""
     item = model("HTTPLogItem")(
-        message=orjson.dumps({"message": f"sold {packing}", "level": "WARN", "trace_id": "0" * 30 + "ff"}).decode(),
+        message=msgspec.json.encode(
+            {"message": f"sold {packing}", "level": "WARN", "trace_id": "0" * 30 + "ff"}
+        ).decode(),
         ddtags="env:demo,team:shop",
         ddsource="python",
         service="till",

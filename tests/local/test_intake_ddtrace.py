@@ -8,7 +8,6 @@ import sys
 import zlib
 
 import msgspec
-import orjson
 import pytest
 
 from tests.local import examples
@@ -110,7 +109,7 @@ def test_the_header_of_computed_stats_suppresses_counting(backend: Running) -> N
 
 def test_info_offers_what_is_decoded(backend: Running) -> None:
     """Every endpoint that is offered answers, and nothing that makes a tracer drop traces is."""
-    info = orjson.loads(backend.send("agent", "GET", "/info").data)
+    info = msgspec.json.decode(backend.send("agent", "GET", "/info").data)
     assert info["client_drop_p0s"] is False
     assert "/v1.0/traces" not in info["endpoints"]
     for path in info["endpoints"]:
@@ -126,7 +125,7 @@ def test_info_has_what_ddtrace_asks_for(backend: Running) -> None:
     """Its debugger and its feature flags look for endpoints and headers; else they warn or go to Datadog itself."""
     from ddtrace.internal.openfeature._evp_transport import REQUIRED_EVP_PROXY_HEADERS
 
-    info = orjson.loads(backend.send("agent", "GET", "/info").data)
+    info = msgspec.json.decode(backend.send("agent", "GET", "/info").data)
     assert {"/debugger/v2/input", "/debugger/v1/diagnostics", "/evp_proxy/v4/", "/v0.7/config"} <= {*info["endpoints"]}
     assert {header.lower() for header in info["evp_proxy_allowed_headers"]} >= REQUIRED_EVP_PROXY_HEADERS
 
@@ -156,11 +155,11 @@ def test_ddtrace_and_opentelemetry_join_in_one_trace(backend: Running) -> None:
     span = child["resourceSpans"][0]["scopeSpans"][0]["spans"][0]
     span |= {"traceId": trace, "spanId": f"{22:016x}", "parentSpanId": f"{21:016x}", "links": []}
     assert backend.send("agent", "PUT", "/v0.4/traces", examples.v04(parent)).status == 200
-    sent = backend.send("otlp", "POST", "/v1/traces", orjson.dumps(child), content_type="application/json")
+    sent = backend.send("otlp", "POST", "/v1/traces", msgspec.json.encode(child), content_type="application/json")
     assert sent.status == 200
     lines = [{"message": "a", "dd": {"trace_id": str(low)}}, {"message": "b", "trace_id": trace}]
     lines += [{"message": "c", "dd.trace_id": trace}]
-    assert backend.send("api", "POST", "/api/v2/logs", orjson.dumps(lines)).status == 202
+    assert backend.send("api", "POST", "/api/v2/logs", msgspec.json.encode(lines)).status == 202
     backend.store.flush()
     for identity in (trace, trace[16:], str(low)):
         found = backend.api("GET", f"/api/local/v1/traces/{identity}")
@@ -207,7 +206,7 @@ def test_links_events_and_structs_of_v04_are_the_tags_of_v05(backend: Running) -
         assert backend.send("agent", "PUT", f"/{version}/traces", examples.v04(span)).status == 200
     backend.store.flush()
     for found in backend.api("GET", "/api/local/v1/traces/501")["spans"]:
-        (stored,) = orjson.loads(found["tags"]["_dd.span_links"])
+        (stored,) = msgspec.json.decode(found["tags"]["_dd.span_links"])
         expected = {
             "trace_id": f"{6:016x}{5:016x}",
             "span_id": f"{7:016x}",
@@ -215,7 +214,7 @@ def test_links_events_and_structs_of_v04_are_the_tags_of_v05(backend: Running) -
             "flags": 1,
         }
         assert stored == expected
-        (stored,) = orjson.loads(found["tags"]["events"])
+        (stored,) = msgspec.json.decode(found["tags"]["events"])
         assert stored == {"name": "exception", "time_unix_nano": 9, "attributes": {"a": "x", "b": [3, True]}}
         assert found["tags"]["llm"] == {"in": [1]}
 
@@ -280,9 +279,9 @@ def test_v1_is_read_like_the_older_versions(backend: Running) -> None:
     assert (first["kind"], first["status_code"]) == ("server", 200)
     tags = first["tags"]
     assert (tags["env"], tags["deep"], tags["llm"], tags["_dd.origin"]) == ("Prod", '{"x":5}', [1], "rum")
-    (found,) = orjson.loads(tags["_dd.span_links"])
+    (found,) = msgspec.json.decode(tags["_dd.span_links"])
     assert found == {"trace_id": trace.hex(), "span_id": f"{9:016x}", "attributes": {"why": "because"}, "flags": 1}
-    (found,) = orjson.loads(tags["events"])
+    (found,) = msgspec.json.decode(tags["events"])
     assert found == {"name": "exception", "time_unix_nano": now, "attributes": {"list": [1, True]}}
     assert (second["service"], second["name"], second["error"]) == ("rum", "Till", True)
     assert total(backend.store, "sum:trace.sell.hits{env:prod}") == 1

@@ -4,7 +4,7 @@ import socket
 from pathlib import Path
 from typing import Any
 
-import orjson
+import msgspec
 import pytest
 
 from sightline_datadog.names import normalize_tag_value
@@ -133,11 +133,11 @@ def test_all_intakes_normalise_alike(backend: Running) -> None:
         "/api/v1/distribution_points": {"metric": "my sale.d", "points": [[now, [7]]], "tags": tags},
     }
     for path, series in bodies.items():
-        assert backend.send("api", "POST", path, orjson.dumps({"series": [series]})).status == 202
+        assert backend.send("api", "POST", path, msgspec.json.encode({"series": [series]})).status == 202
     number = {"timeUnixNano": str(now * 10**9), "asDouble": 7, "attributes": [_text("team", "R&D Payments")]}
     metric = {"name": "my sale.otlp", "gauge": {"dataPoints": [number]}}
     body = {"resourceMetrics": [{"scopeMetrics": [{"metrics": [metric]}]}]}
-    sent = backend.send("otlp", "POST", "/v1/metrics", orjson.dumps(body), content_type="application/json")
+    sent = backend.send("otlp", "POST", "/v1/metrics", msgspec.json.encode(body), content_type="application/json")
     assert sent.status == 200
     hosts = {}
     for name in ("v2", "v1", "d", "otlp"):
@@ -146,7 +146,7 @@ def test_all_intakes_normalise_alike(backend: Running) -> None:
         hosts[name] = row.values.get("host")
     assert hosts == {"v2": None, "v1": ("till_1",), "d": None, "otlp": (HOST,)}
     refused = backend.send(
-        "api", "POST", "/api/v2/series", orjson.dumps({"series": [{"metric": "42", "points": points}]})
+        "api", "POST", "/api/v2/series", msgspec.json.encode({"series": [{"metric": "42", "points": points}]})
     )
     assert (refused.status, "needs a letter" in refused.data.decode()) == (400, True)
 
@@ -154,9 +154,9 @@ def test_all_intakes_normalise_alike(backend: Running) -> None:
 def test_tags_of_logs_events_and_checks_are_normalised(backend: Running, clock: Clock) -> None:
     """By whichever way they come; a check of the Agent's port has the Agent's host."""
     log = {"message": "taken", "ddtags": "Team:R&D Payments, env:Prod"}
-    assert backend.send("api", "POST", "/api/v2/logs", orjson.dumps(log)).status == 202
+    assert backend.send("api", "POST", "/api/v2/logs", msgspec.json.encode(log)).status == 202
     check = {"check": "till.up", "status": 0, "host_name": "h", "tags": ["Team:R&D Payments"]}
-    assert backend.send("api", "POST", "/api/v1/check_run", orjson.dumps(check)).status == 202
+    assert backend.send("api", "POST", "/api/v1/check_run", msgspec.json.encode(check)).status == 202
     Dogstatsd(backend.store, clock).datagram(b"_sc|till.open|0|#Team:R&D Payments\n_e{3,1}:new|x|#Team:R&D", Counter())
     tags = "json_extract_string(attributes, '$.team') = 'r_d_payments'"
     for text in ("taken", "till.up is OK", "till.open is OK"):
@@ -174,7 +174,7 @@ def test_types_of_series_decide_what_a_query_returns(backend: Running) -> None:
     now = backend.backend.now_s() // 60 * 60
     for kind, name in ((1, "count"), (2, "rate")):
         series = {"metric": f"typed.{name}", "type": kind, "interval": 60, "points": [{"timestamp": now, "value": 6}]}
-        assert backend.send("api", "POST", "/api/v2/series", orjson.dumps({"series": [series]})).status == 202
+        assert backend.send("api", "POST", "/api/v2/series", msgspec.json.encode({"series": [series]})).status == 202
     backend.store.flush()
     for text, expected in (("count{*}", 6), ("rate{*}", 6), ("rate{*}.as_count()", 360), ("count{*}.as_rate()", 0.6)):
         (found,) = backend.store.source.series(query(f"sum:typed.{text}"), now, now + 10, 10)

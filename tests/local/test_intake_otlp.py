@@ -4,7 +4,7 @@ import gzip
 import zlib
 from typing import Any
 
-import orjson
+import msgspec
 import pytest
 from google.protobuf import json_format
 from opentelemetry import trace
@@ -86,11 +86,11 @@ def test_json_is_accepted_like_protobuf(backend: Running) -> None:
         ("/v1/logs", examples.otlp_logs()),
     ):
         for packed, headers in (
-            (orjson.dumps(data), {}),
-            (gzip.compress(orjson.dumps(data)), {"content-encoding": "gzip"}),
+            (msgspec.json.encode(data), {}),
+            (gzip.compress(msgspec.json.encode(data)), {"content-encoding": "gzip"}),
         ):
             answer = backend.send("otlp", "POST", path, packed, **{"content-type": JSON, **headers})
-            assert (answer.status, orjson.loads(answer.data)) == (200, {}), path
+            assert (answer.status, msgspec.json.decode(answer.data)) == (200, {}), path
     assert backend.count("spans", f"trace_lo = {0xD269B633813FC60C} AND trace_hi = {0x5B8EFFF798038103}") == 2
     assert backend.count("logs", f"trace_lo = {0xD269B633813FC60C} AND message = 'hello'") == 2
 
@@ -103,7 +103,7 @@ def test_resets_of_a_cumulative_sum_lose_and_double_nothing(backend: Running) ->
         data: Any = {"dataPoints": [point], "aggregationTemporality": 2, "isMonotonic": True}
         metric = {"name": "resetting", "sum": data}
         body = {"resourceMetrics": [{"scopeMetrics": [{"metrics": [metric]}]}]}
-        assert backend.send("otlp", "POST", "/v1/metrics", orjson.dumps(body), content_type=JSON).status == 200
+        assert backend.send("otlp", "POST", "/v1/metrics", msgspec.json.encode(body), content_type=JSON).status == 200
     assert total(backend.store, "sum:resetting{*}") == 9 + 4 + 1
 
 
@@ -117,8 +117,8 @@ def test_bad_spans_of_a_good_request_are_a_partial_success(backend: Running) -> 
         spans.append(good | wrong)
     spans[0] = good
     before = backend.counters["otlp.traces"]
-    answer = backend.send("otlp", "POST", "/v1/traces", orjson.dumps(data), content_type=JSON)
-    parsed = json_format.ParseDict(orjson.loads(answer.data), ExportTraceServiceResponse())
+    answer = backend.send("otlp", "POST", "/v1/traces", msgspec.json.encode(data), content_type=JSON)
+    parsed = json_format.ParseDict(msgspec.json.decode(answer.data), ExportTraceServiceResponse())
     assert (answer.status, parsed.partial_success.rejected_spans) == (200, 5)
     assert parsed.partial_success.error_message
     after = backend.counters["otlp.traces"]
@@ -180,7 +180,7 @@ def test_spans_are_named_as_the_agent_names_them(
     pairs = [{"key": key, "value": {"stringValue": value}} for key, value in attributes.items()]
     trace_id = f"{zlib.crc32(repr(expected).encode()):032x}"
     span |= {"traceId": trace_id, "name": "named", "kind": kind, "attributes": pairs}
-    assert backend.send("otlp", "POST", "/v1/traces", orjson.dumps(data), content_type=JSON).status == 200
+    assert backend.send("otlp", "POST", "/v1/traces", msgspec.json.encode(data), content_type=JSON).status == 200
     backend.store.flush()
     (found,) = backend.api("GET", f"/api/local/v1/traces/{trace_id}")["spans"]
     assert (found["name"], found["resource"], found["type"]) == expected

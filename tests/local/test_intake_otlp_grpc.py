@@ -38,15 +38,9 @@ else:
 EXPORT = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 
 
-def build_warning(body: str, resource: Resource) -> LogRecord:
-    """Return a record of the current span. Older SDKs need their own class, and add neither span nor resource."""
-    if not is_older("opentelemetry-sdk", "1.38"):
-        return LogRecord(body=body, severity_number=SeverityNumber.WARN)
-    from opentelemetry.sdk._logs import LogRecord as SdkLogRecord
-
-    span = trace.get_current_span().get_span_context()
-    ids = {"trace_id": span.trace_id, "span_id": span.span_id, "trace_flags": span.trace_flags}
-    return SdkLogRecord(body=body, severity_number=SeverityNumber.WARN, resource=resource, **ids)
+def build_warning(body: str) -> LogRecord:
+    """Return a record of the current span."""
+    return LogRecord(body=body, severity_number=SeverityNumber.WARN)
 
 
 @pytest.mark.parametrize("compression", [grpc.Compression.NoCompression, grpc.Compression.Gzip])
@@ -61,7 +55,7 @@ def test_all_signals_of_the_sdk_arrive(backend: Running, compression: grpc.Compr
     meters = MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter(**to))], resource=resource)
     with tracers.get_tracer("test").start_as_current_span("hello", kind=trace.SpanKind.SERVER):
         meters.get_meter("test").create_counter("greeted").add(2)
-        loggers.get_logger("test").emit(build_warning("said hello", resource))
+        loggers.get_logger("test").emit(build_warning("said hello"))
     for provider in (tracers, loggers, meters):
         provider.shutdown()
     assert backend.count("spans", f"service = '{service}'") == 1

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-import orjson
+import msgspec
 import pytest
 from opentelemetry.exporter.otlp.proto.grpc.metric_exporter import OTLPMetricExporter as GrpcExporter
 from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter as HttpExporter
@@ -61,9 +61,9 @@ def test_exponential_histograms_of_the_sdk(backend: Running, transport: str, tem
 def send(backend: Running, metric: dict[str, Any]) -> dict[str, Any]:
     """Send one metric in JSON; return the answer."""
     body = {"resourceMetrics": [{"scopeMetrics": [{"metrics": [metric]}]}]}
-    answer = backend.send("otlp", "POST", "/v1/metrics", orjson.dumps(body), content_type="application/json")
+    answer = backend.send("otlp", "POST", "/v1/metrics", msgspec.json.encode(body), content_type="application/json")
     assert answer.status == 200
-    return dict(orjson.loads(answer.data))
+    return dict(msgspec.json.decode(answer.data))
 
 
 def test_a_summary_is_a_count_a_sum_and_gauges(backend: Running) -> None:
@@ -105,6 +105,6 @@ def test_resource_attributes_become_tags(backend: Running) -> None:
     pairs = [{"key": key, "value": {"stringValue": value}} for key, value in places.items()]
     metric = {"name": "placed", "gauge": {"dataPoints": [{"timeUnixNano": str(examples.now_ns()), "asDouble": 3}]}}
     body = {"resourceMetrics": [{"resource": {"attributes": pairs}, "scopeMetrics": [{"metrics": [metric]}]}]}
-    sent = backend.send("otlp", "POST", "/v1/metrics", orjson.dumps(body), content_type="application/json")
+    sent = backend.send("otlp", "POST", "/v1/metrics", msgspec.json.encode(body), content_type="application/json")
     assert sent.status == 200
     assert total(backend.store, "avg:placed{pod_name:web-1,kube_namespace:shop,region:eu-1,host:node_1}") == 3

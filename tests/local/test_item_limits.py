@@ -7,7 +7,6 @@ import tracemalloc
 
 import grpc
 import msgspec
-import orjson
 import pytest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
@@ -17,7 +16,7 @@ from sightline_local.intake.ddtrace import decode_v04
 from sightline_local.intake.otlp_common import JSON, PROTOBUF, parse
 from tests.local.test_intake_otlp_grpc import call
 
-pack, dumps = msgspec.msgpack.encode, orjson.dumps
+pack, dumps = msgspec.msgpack.encode, msgspec.json.encode
 RECORDS, OBJECTS, VALUES = 200_001, 1_000_001, 3_000_001
 SPAN = {"trace_id": 1, "span_id": 1, "start": 1, "duration": 1}
 V05_SPAN = [0, 0, 0, 1, 1, 0, 1, 1, 0, {0: 0}, {}, 0]

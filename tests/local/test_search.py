@@ -4,7 +4,7 @@ import random
 from typing import Any
 from urllib.parse import urlencode
 
-import orjson
+import msgspec
 import pytest
 
 from sightline_datadog.evaluate.search_matcher import matches_event
@@ -26,7 +26,7 @@ ROWS: list[tuple[str, str, str, dict[str, Any]]] = [
 def keep_logs(store: Store, rows: list[dict[str, Any]]) -> None:
     columns = LogColumns()
     for row in rows:
-        add_log(columns, **{**row, "attributes": orjson.dumps(row.get("attributes", {})).decode()})
+        add_log(columns, **{**row, "attributes": msgspec.json.encode(row.get("attributes", {})).decode()})
     assert store.offer_logs(columns)
     store.flush()
 
@@ -37,7 +37,7 @@ def filled(backend: Running) -> Running:
     spans, logs = SpanColumns(), []
     for number, (service, env, text, own) in enumerate(ROWS, 1):
         same = {"service": service, "env": env, "trace_lo": number}
-        add_span(spans, **same, resource=text, duration_ns=number * 10**9, tags=orjson.dumps(own).decode())
+        add_span(spans, **same, resource=text, duration_ns=number * 10**9, tags=msgspec.json.encode(own).decode())
         logs.append({**same, "message": text, "attributes": {**own, "duration": number * 10**9}})
     assert backend.store.offer_spans(spans)
     keep_logs(backend.store, logs)
@@ -45,7 +45,7 @@ def filled(backend: Running) -> Running:
 
 
 def read(backend: Running, path: str, **query: Any) -> Any:
-    return orjson.loads(backend.send("api", "GET", f"/api/local/v1/{path}?{urlencode(query)}").data)
+    return msgspec.json.decode(backend.send("api", "GET", f"/api/local/v1/{path}?{urlencode(query)}").data)
 
 
 FOUND = {

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 from starlette.routing import Route
 
 from sightline_local.access_control import AccessRules
@@ -120,7 +120,7 @@ def filled(path: str, value: str) -> str:
 def has_reason(answer: urllib3.BaseHTTPResponse) -> bool:
     """Whether an answer says something for people."""
     if answer.headers.get("content-type") == "application/json":
-        found = orjson.loads(answer.data)
+        found = msgspec.json.decode(answer.data)
         return bool(found.get("errors") or found.get("message"))
     return len(answer.data.strip()) > 5
 

@@ -160,16 +160,3 @@ def test_drift_of_an_empty_folder_does_not_warn_about_deletions(
     assert capsys.readouterr().err == f"error: no specs found in {tmp_path}\n"
     assert run(["slo", "plan", str(tmp_path), "--project", "shop"]) == 3
     assert "an empty set would delete" in capsys.readouterr().err
-
-
-def test_options_without_effect_are_hidden_but_accepted(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """`drift` changes nothing, and SLOs are not cached."""
-    assert run(["slo", "drift", "--help"]) == 0
-    printed = capsys.readouterr().out
-    assert not [option for option in ("--adopt", "--allow-deletes", "--yes", "--no-cache") if option in printed]
-    options = ["--adopt", "--allow-deletes", "all", "--yes", "--no-cache"]
-    assert run(["slo", "drift", str(tmp_path), "--project", "shop", *options]) == 3
-    assert run(["slo", "push", "--help"]) == 0
-    printed = capsys.readouterr().out
-    assert "--adopt" in printed
-    assert "--no-cache" not in printed

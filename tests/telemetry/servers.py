@@ -18,15 +18,12 @@ from opentelemetry.proto.metrics.v1.metrics_pb2 import AGGREGATION_TEMPORALITY_D
 from sightline_telemetry import traffic_tokens
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need
-from tests.support.versions import is_older
 from tests.support.waiting import DEADLINE_S, wait_until
 from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment
 
 GUNICORN = "gunicorn --bind 127.0.0.1:{port}"
-UVICORN = "uvicorn --host 127.0.0.1 --port {port}"
-if not is_older("uvicorn", "0.37"):
-    UVICORN += " --timeout-worker-healthcheck 60"
+UVICORN = "uvicorn --host 127.0.0.1 --port {port} --timeout-worker-healthcheck 60"
 UWSGI_END = 30  # the exit code of a worker without a master
 KEY = "a-traffic-key"
 LAUNCHERS = {"ddtrace": "ddtrace-run", "otel": "opentelemetry-instrument"}

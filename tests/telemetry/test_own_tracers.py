@@ -4,7 +4,6 @@ import json
 
 import pytest
 
-from tests.support.versions import is_older
 from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment, run_script
 from tests.telemetry.servers import LAUNCHERS, read_log, running
@@ -97,10 +96,7 @@ def test_polling_has_no_spans_under_a_launcher(mode, launcher, database_url, red
         running(f"{launcher} python poll.py", tmp_path, state, mode, DATABASE=database_url, REDIS=redis_url) as process,
     ):
         assert process.wait(100) == 0
-    expected = ["job"]
-    if mode == "otel" and is_older("opentelemetry-instrumentation-redis", "0.60b0"):
-        expected += ["EXISTS", "XRANGE"]  # the launcher's instrumentation cannot be suppressed
-    assert [span.resource for span in state.spans()] == expected
+    assert [span.resource for span in state.spans()] == ["job"]
 
 
 # ddtrace itself needs its names, so they are hidden only from Sightline's modules.

@@ -6,7 +6,6 @@ import time
 import pytest
 
 from sightline_telemetry import traffic_tokens
-from tests.support.versions import is_older
 from tests.telemetry.receivers import Span
 from tests.telemetry.runs import DD_64, KEY, W3C_PARENT, W3C_TRACE, Run
 
@@ -107,16 +106,12 @@ def test_statements_and_calls_are_client_spans_of_their_request(runs: dict[str, 
         assert len(clients) == count
 
 
-def has_stable_database_names():
-    return not is_older("opentelemetry-instrumentation-sqlalchemy", "0.62b0")
-
-
 @pytest.mark.parametrize("mode", TRACED)
 def test_client_spans_name_their_peer(runs: dict[str, Run], mode: str) -> None:
     clients = [span for span in runs[mode].spans if span.kind == "client"]
     (name,) = {span.attributes.get("resource.name", span.resource) for span in clients if "GET" in span.resource}
     assert re.fullmatch(r"GET 127\.0\.0\.1:\d+", name)
-    key = "db.system.name" if mode == "otel" and has_stable_database_names() else "db.system"
+    key = "db.system.name" if mode == "otel" else "db.system"
     assert "sqlite" in {span.attributes.get(key) for span in clients}
 
 
@@ -128,7 +123,7 @@ def test_opentelemetry_uses_the_stable_conventions(runs: dict[str, Run]) -> None
     assert not keys & {"http.method", "http.target", "net.peer.ip"}
     stable = {"db.system.name", "db.query.text"}
     old = {"db.system", "db.statement"}
-    assert keys & (stable | old) == (stable if has_stable_database_names() else old)
+    assert keys & (stable | old) == stable
     resource = spans[0].attributes["resource"]
     assert resource["deployment.environment"] == resource["deployment.environment.name"] == "test"
     assert resource["service.version"] == "1.2.3"

@@ -6,7 +6,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.support.versions import is_older
 from tests.support.waiting import wait_until
 from tests.telemetry.servers import GUNICORN, LAUNCHERS, UVICORN, count, get, read_log, serving, stop
 
@@ -124,8 +123,6 @@ def test_an_app_that_is_not_wrapped_gets_one_warning(server, protocol, tmp_path)
 @pytest.mark.slow
 def test_fastapi_s_own_telemetry_is_kept_and_its_histogram_is_named(tmp_path):
     """It has the name of ours, so the tag `traffic` must tell them apart."""
-    if is_older("starlette", "1.0"):
-        pytest.skip("optional: the FastAPI that fits the lowest Starlette has no telemetry of its own")
     command = f"{UVICORN} fastapi_app:app"
     with serving(command, tmp_path, "otel", FASTAPI_OTEL_AUTO_CONFIGURE="true") as (state, process, port):
         trace = get(port, "/items/1?")

@@ -35,11 +35,18 @@ inputs:
 runs:
   using: composite
   steps:
+    # The job's own steps keep their Python.
+    - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+      id: python
+      with:
+        python-version: "3.14"
+        update-environment: false
     - name: Install Sightline, and syft if it is needed
       shell: bash
       run: '"$GITHUB_ACTION_PATH/install"'
       env:
         IMAGES: ${{ inputs.images }}
+        PYTHON: ${{ steps.python.outputs.python-path }}
         REF: ${{ github.action_ref }}
         SBOM: ${{ inputs.sbom }}
     - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2

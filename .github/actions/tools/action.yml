@@ -1,5 +1,5 @@
 name: Prepare for `make tools`
-description: Install Go and micromamba, and restore the programs that earlier runs installed
+description: Install Go, Node.js and micromamba, and restore the programs that earlier runs installed
 inputs:
   cache:
     description: Name of the cache; jobs with different programs need different names
@@ -11,6 +11,9 @@ runs:
       with:
         go-version: "1.27"
         cache: false
+    - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+      with:
+        node-version: "26"
     - shell: bash
       run: |
         "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba=2.9.0

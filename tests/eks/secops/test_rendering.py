@@ -146,7 +146,7 @@ def test_a_mistake_is_reported_at_its_place(tmp_path, settings, advice):
 @pytest.mark.slow
 def test_rendering_does_not_need_the_extra_secops():
     script = "import sys, sightline_eks.loader as loader, pathlib; loader.load(pathlib.Path(sys.argv[1]))"
-    script += "; assert not {'msgspec', 'orjson'} & sys.modules.keys()"
+    script += "; assert 'msgspec' not in sys.modules"
     subprocess.run([sys.executable, "-c", script, RENDERED.parent], check=True, timeout=60)
 
 

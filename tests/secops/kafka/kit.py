@@ -7,7 +7,7 @@ import time
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-import orjson
+import msgspec
 
 from sightline_secops.bench.generator import generate
 from tests.support.servers.process import Server
@@ -24,7 +24,7 @@ def write_company(folder, events):
     """Write `SCOPE.jsonl`, and return the source and the line of each record."""
     messages, files = [], {}
     for _, source, record in generate(1, events=events).records():
-        messages.append((source, line := orjson.dumps(record)))
+        messages.append((source, line := msgspec.json.encode(record)))
         scope = "account" if record.get("recipientAccountId") == ACCOUNT else SOURCES[source]
         files.setdefault(scope, []).append(line + b"\n")
     for scope, lines in files.items():

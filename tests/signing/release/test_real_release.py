@@ -47,8 +47,8 @@ def test_what_sign_release_signs_is_verified(sigstore, registry, tmp_path, monke
 
 
 def explain_no_images():
-    if os.geteuid() != 0 or not all(map(shutil.which, ("docker", "dockerd", "debootstrap"))):
-        return "needs root and Debian's docker.io and debootstrap"
+    if os.geteuid() != 0 or not all(map(shutil.which, ("docker", "dockerd", "debootstrap", "micromamba"))):
+        return "needs root, micromamba and Debian's docker.io and debootstrap"
     if len(socket.if_nameindex()) == 1:
         return "images need the package mirrors: run `make test-release`"
     return missing("syft")

@@ -22,7 +22,7 @@ from tests.support.servers.program import CHECKOUT, need
 
 FOLDER = CHECKOUT / ".github/actions/sign"
 ACTION = yaml.safe_load((FOLDER / "action.yml").read_text())
-INSTALL, INSTALLER, SIGN = ACTION["runs"]["steps"]
+PYTHON, INSTALL, INSTALLER, SIGN = ACTION["runs"]["steps"]
 JOB = {
     "ACTIONS": "true",
     "SERVER_URL": "https://github.com",
@@ -38,6 +38,7 @@ JOB = {
 def run_step(step, inputs, **variables):
     """Run a step with its `env`, in the folder of the `user`."""
     values = {f"${{{{ inputs.{name} }}}}": inputs.get(name, each["default"]) for name, each in ACTION["inputs"].items()}
+    values["${{ steps.python.outputs.python-path }}"] = sys.executable
     environment = os.environ | {name: values.get(value, "") for name, value in step["env"].items()}
     environment |= {"GITHUB_ACTION_PATH": str(FOLDER), "RUNNER_TEMP": os.environ["TMPDIR"], "RUNNER_OS": "Linux"}
     environment |= {"RUNNER_ARCH": "X64", "GITHUB_PATH": "github-path"} | variables
@@ -55,6 +56,8 @@ def put_on_path(folder, **scripts):
 def test_all_is_pinned_and_no_input_is_part_of_a_script():
     """Each input reaches a variable, and cosign is the version that the tests run."""
     assert re.fullmatch(r"sigstore/cosign-installer@[0-9a-f]{40}", INSTALLER["uses"])
+    assert re.fullmatch(r"actions/setup-python@[0-9a-f]{40}", PYTHON["uses"])
+    assert PYTHON["with"] == {"python-version": "3.14", "update-environment": False}
     assert INSTALLER["with"] == {"cosign-release": TESTED_VERSION}
     assert f"cosign/v3 {TESTED_VERSION} " in (CHECKOUT / "tests/support/tools/cosign/go.mod").read_text()
     assert "${{" not in INSTALL["run"] + SIGN["run"]
@@ -142,10 +145,8 @@ def test_the_guide_s_workflow_for_a_key_signs_an_index(user, registry, architect
 @pytest.mark.usefixtures("user")
 def test_a_download_with_another_checksum_is_not_unpacked(tmp_path):
     """The installation stops there."""
-    path = put_on_path(
-        tmp_path, curl='while [ "$1" != --output ]; do shift; done; echo forged > "$2"', python3="exit 1"
-    )
-    done = run_step(INSTALL, {"sbom": "true", "images": "a"}, PATH=path, SIGHTLINE_SYFT="")
+    path = put_on_path(tmp_path, curl='while [ "$1" != --output ]; do shift; done; echo forged > "$2"')
+    done = run_step(INSTALL, {"sbom": "true", "images": "a"}, PATH=path, SIGHTLINE_SYFT="", PYTHON="false")
     assert (done.returncode, "another checksum" in done.stderr) == (2, True)
 
 

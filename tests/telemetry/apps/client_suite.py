@@ -76,7 +76,7 @@ def main(framework, first_import, *paths):
     for get in clients[framework]():
         for path in paths:
             trace = secrets.token_hex(16)
-            with suppress(RuntimeError, ExceptionGroup):  # older versions of Starlette raise a group
+            with suppress(RuntimeError):
                 get(f"{path}&trace={trace}", {"traceparent": f"00-{trace}-00000000000000aa-01"})
             get_logger("tests").info("sent", path=path, trace=trace)
 

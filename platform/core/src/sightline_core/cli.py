@@ -6,7 +6,6 @@ import sys
 from collections.abc import Sequence
 from itertools import takewhile
 from pathlib import Path
-from typing import Any
 
 import click
 
@@ -17,9 +16,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import DISTRIBUTION, extra_of, missing_extra
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
-
-# Before 8.2, click has no such error: it prints the help of a group itself, and exits with 0.
-_NO_ARGUMENTS_ERROR: Any = getattr(click.exceptions, "NoArgsIsHelpError", ())
 
 
 @click.group(
@@ -59,7 +55,7 @@ def run(argv: Sequence[str]) -> int:
 
     try:
         outcome = sightline.main(args=list(argv), prog_name="sightline", standalone_mode=False)
-    except _NO_ARGUMENTS_ERROR as error:
+    except click.exceptions.NoArgsIsHelpError as error:
         console.out_lines(error.format_message())
     except click.ClickException as error:
         print_json(SightlineError(error.format_message(), why="invalid command line", help="run it with --help"))

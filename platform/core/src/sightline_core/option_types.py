@@ -11,7 +11,7 @@ _FORM = Form("dhms", r"(?:[0-9]{1,9}(?:\.[0-9]*)?|\.[0-9]+)", several=True, bare
 _MAX_SECONDS = {"day": 86_400, "year": 366 * 86_400}
 
 
-class DurationOption(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
+class DurationOption(click.ParamType[float]):
     """A click type for `90s`, `10m`, `1h30m` or a number of seconds, between `least_s` and a day or a year."""
 
     name = "duration"

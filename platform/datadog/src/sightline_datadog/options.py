@@ -16,7 +16,7 @@ ALL = 10**9
 """The value of `--allow-deletes all`."""
 
 
-class Deletions(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
+class Deletions(click.ParamType[int]):
     """A number, or `all`."""
 
     name = "N|all"

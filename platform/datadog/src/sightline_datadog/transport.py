@@ -6,7 +6,6 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import urllib3
@@ -110,7 +109,6 @@ class ClientTransport:
         self._client = ApiClient(configuration)
         # The client's own pool has four connections, and ignores the proxy and the CAs of the environment.
         pool: Any = open_pool(target.host, Tls(), maxsize=CONNECTIONS, retries=_NO_RETRY)
-        pool.request = partial(pool.request, redirect=False)  # older urllib3 redirects despite the pool's `retries`
         self._client.rest_client.pool_manager = pool
         self._configuration = configuration
         self._target = target

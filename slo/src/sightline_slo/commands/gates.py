@@ -27,7 +27,7 @@ MAX_DURATION_S = 7200
 """The longest duration that Datadog's documentation allows for a rule."""
 
 
-class Duration(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
+class Duration(click.ParamType[int]):
     """A duration of two hours at most, such as `10m`, or `0`."""
 
     name = "DURATION"

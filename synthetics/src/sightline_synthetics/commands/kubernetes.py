@@ -20,7 +20,7 @@ _MAX_APPLY_BYTES = 200 * 1024
 _SECRET_VARIABLE = re.compile(rf"(.*_)?(KEY|TOKEN|PASSWORD|SECRET)|{DATABASE_VARIABLE}", re.IGNORECASE)
 
 
-class _Matching(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
+class _Matching(click.ParamType[str]):
     def __init__(self, name: str, pattern: str, fix: str) -> None:
         self.name, self._pattern, self._fix = name, pattern, fix
 

@@ -1,6 +1,6 @@
 module sightline.invalid/tools/kyverno
 
-go 1.26.8
+go 1.27.0
 
 replace k8s.io/pod-security-admission => github.com/kyverno/pod-security-admission v0.0.0-20251031094455-46f20778634f
 

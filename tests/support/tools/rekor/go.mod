@@ -1,6 +1,6 @@
 module sightline.invalid/tools/rekor
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/sigstore/rekor-tiles/v2/cmd/rekor-server/posix
 

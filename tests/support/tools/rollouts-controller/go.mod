@@ -1,6 +1,6 @@
 module sightline.invalid/tools/rollouts-controller
 
-go 1.24.9
+go 1.27.0
 
 tool github.com/argoproj/argo-rollouts/cmd/rollouts-controller
 

@@ -1,6 +1,6 @@
 module sightline.invalid/tools/timestamp-server
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/sigstore/timestamp-authority/v2/cmd/timestamp-server
 

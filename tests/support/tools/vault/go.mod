@@ -1,6 +1,6 @@
 module sightline.invalid/tools/vault
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/hashicorp/vault
 

@@ -11,6 +11,7 @@ import click
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
+from sightline_core.installation import require_extra
 from sightline_core.json_output import dumps, envelope
 
 
@@ -28,6 +29,7 @@ from sightline_core.json_output import dumps, envelope
 @_options.json_option
 def command(out: Path, at: datetime | None, anchor: str | None, file: Path, *, as_json: bool) -> int:
     """Write the files, and delete those of an earlier report that are no longer part of it."""
+    require_extra("compliance", "trestle", what="`sightline compliance report`")
     from sightline_compliance.reports import bundle, json_report, terminal
     from sightline_core import rendered_folder
 

@@ -17,7 +17,7 @@ from sightline_core.outputs.urls import remove_login
 from sightline_datadog.options import json_option
 
 
-class Time(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
+class Time(click.ParamType[dt.datetime]):
     """A time with its zone."""
 
     name = "TIME"

@@ -103,7 +103,7 @@ class Reader:
 
     def _count(self, line: Floats, width_s: int) -> Moments:
         first, last = self._edges(width_s)
-        known = np.concatenate(([0], np.cumsum(~np.isnan(line))))
+        known: Moments = np.concatenate(([0], np.cumsum(~np.isnan(line))))
         return known[last] - known[first]
 
     def _sum(self, line: Floats | None) -> Floats:
@@ -113,7 +113,8 @@ class Reader:
         # Long double, because the difference of two large sums loses digits.
         total = np.concatenate(([0.0], np.cumsum(np.nan_to_num(line), dtype=np.longdouble)))
         added = (total[last] - total[first]).astype(np.float64)
-        return np.where(self._count(line, self._width) > 0, added, np.nan)
+        sums: Floats = np.where(self._count(line, self._width) > 0, added, np.nan)
+        return sums
 
     def _reduced(self, line: Floats, aggregator: str) -> Floats:
         if aggregator in {"sum", "avg"}:
@@ -131,7 +132,7 @@ class Reader:
         padded = np.concatenate((margin, np.where(np.isnan(line), worst, line), margin))
         first = -(-(self._ends - self._width - grid.start) // grid.step)
         windows = sliding_window_view(padded, places)[np.clip(first, -places, grid.length) + places]
-        reduced = windows.max(axis=1) if aggregator == "max" else windows.min(axis=1)
+        reduced: Floats = windows.max(axis=1) if aggregator == "max" else windows.min(axis=1)
         return np.where(np.isinf(reduced), np.nan, reduced)
 
 

@@ -82,7 +82,7 @@ def find_worst(groups: Mapping[str, Series], measure: Measure, split: Split, tes
     late_amounts, late_hits = np.nan_to_num(amounts[:, split.after]), hits[:, split.after]
     levels = late_amounts.sum(axis=1, keepdims=True) / np.maximum(late_hits.sum(axis=1, keepdims=True), 1)
     squares = (late_amounts - levels * late_hits) ** 2 / np.maximum(late_hits, 1)
-    deviation = max(deviation, math.sqrt(squares.sum() / max(np.count_nonzero(late_hits) - len(groups), 1)))
+    deviation = max(deviation, math.sqrt(squares.sum() / max(int(np.count_nonzero(late_hits)) - len(groups), 1)))
     for value, own_amounts, own_hits in zip(groups, amounts, hits, strict=True):
         count = float(own_hits[split.after].sum())
         if min(count, total - count) < MIN_REQUESTS or mean <= usual:

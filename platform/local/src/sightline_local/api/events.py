@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
@@ -82,7 +82,7 @@ def list_events(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any
     """Return the events between two Unix seconds, newest first, with at most `MAX_EVENTS` from the intake."""
     sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC, rowid DESC LIMIT ?"
     rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, MAX_EVENTS))
-    posted = [_read_posted(at_ns, orjson.loads(attributes)) for at_ns, attributes in rows]
+    posted = [_read_posted(at_ns, msgspec.json.decode(attributes)) for at_ns, attributes in rows]
     events = [event for event in posted if event is not None]
     events += [event for event in _list_generated(backend) if window[0] <= event["date_happened"] < window[1]]
     return sorted(events, key=lambda event: event["date_happened"], reverse=True)
@@ -109,7 +109,7 @@ def _find_event(backend: Backend, number: str) -> dict[str, Any] | None:
     if generated is not None:
         return generated
     rows = backend.store.rows(f"{_RECORDS} AND attributes LIKE ?", (f'%"id":"{number}"%',))
-    events = [_read_posted(at_ns, orjson.loads(attributes)) for at_ns, attributes in rows]
+    events = [_read_posted(at_ns, msgspec.json.decode(attributes)) for at_ns, attributes in rows]
     return next((event for event in events if event is not None and event["id_str"] == number), None)
 
 
@@ -127,7 +127,7 @@ def _as_v1(event: Mapping[str, Any]) -> dict[str, Any]:
     kind = _TYPES.get(str(event["state"]), "info")
     fields |= {"alert_type": kind, "priority": "normal", "source_type_name": source}
     if source == "alert" and str(event["monitor_id"]).isdecimal():
-        fields["details"] = orjson.dumps({"monitor_id": int(event["monitor_id"])}).decode()
+        fields["details"] = msgspec.json.encode({"monitor_id": int(event["monitor_id"])}).decode()
     return _format(str(event["id"]), event["at"] // 1000, fields)
 
 

@@ -6,11 +6,11 @@ from collections.abc import Awaitable, Callable, Iterable
 from typing import TYPE_CHECKING, Annotated, Any
 
 import msgspec
-import orjson
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
+from sightline_core import fast_json
 from sightline_datadog.names import MAX_METRIC_LENGTH, normalize_metric, normalize_tag
 from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, IntakeError, read_body, wait_for_room
@@ -211,8 +211,8 @@ def build_route(path: str, receive: Callable[[bytes, Counter], Awaitable[dict[st
 def parse_json(body: bytes) -> Any:
     """Return the decoded body, or raise `IntakeError`."""
     try:
-        return orjson.loads(body)
-    except orjson.JSONDecodeError as error:
+        return fast_json.loads(body)
+    except ValueError as error:
         raise IntakeError(400, f"invalid JSON: {error}") from error
 
 

@@ -11,7 +11,7 @@ from operator import add
 from typing import Any
 
 import msgspec
-from orjson import dumps
+from msgspec.json import encode
 
 from sightline_datadog.names import normalize_operation, normalize_service, normalize_tag
 from sightline_local.intake.bodies import IntakeError
@@ -241,4 +241,4 @@ def _add_tags(columns: SpanColumns, metas: Iterable[dict[str, Any]], metrics: It
         for key, value in numbers.items():
             if isfinite(value):
                 tags[key] = int(value) if abs(value) < _MAX_EXACT_INTEGER and value == int(value) else value
-        columns.tags.append(dumps(tags).decode())
+        columns.tags.append(encode(tags).decode())

@@ -8,7 +8,6 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import msgspec
-import orjson
 
 from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ddtrace import Span, build_columns
@@ -97,7 +96,7 @@ class _Reader:
         if kind := _KINDS[fields.get(16, 0)]:
             meta["span.kind"] = kind
         if events := fields.get(12):
-            meta[EVENTS] = orjson.dumps([self._event(event) for event in events]).decode()
+            meta[EVENTS] = msgspec.json.encode([self._event(event) for event in events]).decode()
         decoded = {
             "trace_id": trace_id & 0xFFFF_FFFF_FFFF_FFFF,
             "span_id": fields[4],
@@ -157,5 +156,5 @@ class _Reader:
             elif numbers and isinstance(value, int | float) and not isinstance(value, bool):
                 metrics[key] = value
             elif not isinstance(value, bytes):
-                meta[key] = orjson.dumps(value).decode()
+                meta[key] = msgspec.json.encode(value).decode()
         return meta, metrics

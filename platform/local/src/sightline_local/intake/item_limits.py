@@ -10,6 +10,8 @@ MAX_OBJECTS = 1_000_000
 """Maps and lists; in protobuf, messages in lists."""
 MAX_VALUES = 3_000_000
 """Entries of maps and lists; in JSON, also keys."""
+MAX_STORED_DEPTH = 254
+"""The most levels of stored attributes. Those who read them use recursion."""
 MAX_SHARED_TEXT = 64 * 1024 * 1024
 """Text that is sent once and stored with many records, counted for each of them."""
 _JSON_CHUNK = 256 * 1024

@@ -15,8 +15,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO
 
-import orjson
-
+from sightline_core import fast_json
 from sightline_local.intake import log_records
 from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
@@ -163,8 +162,8 @@ class Tail:
 def read_line(line: bytes) -> dict[str, object]:
     """Return a line as a record; a line that is not a JSON object, such as a traceback, is its message."""
     try:
-        decoded = orjson.loads(line)
-    except orjson.JSONDecodeError:
+        decoded = fast_json.loads(line)
+    except ValueError:
         decoded = None
     return decoded if isinstance(decoded, dict) else {"message": line.decode("utf-8", "replace").rstrip("\r")}
 

@@ -8,11 +8,12 @@ from collections.abc import Iterable
 from datetime import UTC, datetime
 from typing import Any
 
-import orjson
+import msgspec
 
+from sightline_core import fast_json
 from sightline_core.log_status import STATUS_FIELDS, to_status
 from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
-from sightline_local.intake.item_limits import check_json
+from sightline_local.intake.item_limits import MAX_STORED_DEPTH, check_json
 from sightline_local.intake.log_text import read_fields
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.hidden_levels import HiddenLevel
@@ -123,10 +124,11 @@ def read_json_message(message: object) -> dict[str, Any] | None:
     """
     if not isinstance(message, str) or not message.startswith("{"):
         return None
-    check_json(message.encode())
+    text = message.encode()
+    check_json(text)
     try:
-        return dict(orjson.loads(message))
-    except orjson.JSONDecodeError:
+        return dict(fast_json.loads(text))
+    except ValueError:
         return None
 
 
@@ -232,7 +234,5 @@ def _text(value: Any) -> str:
 def _json(value: Any) -> str:
     if value is None:
         return ""
-    try:
-        return orjson.dumps(value).decode()
-    except TypeError:
-        return ""  # orjson parses deeper nesting than it can write
+    text = msgspec.json.encode(value)
+    return "" if fast_json.is_too_deep(value, text, MAX_STORED_DEPTH) else text.decode()

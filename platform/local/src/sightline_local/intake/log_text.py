@@ -13,7 +13,7 @@ import re
 from contextlib import suppress
 from datetime import datetime
 
-import orjson
+import msgspec
 
 _TIME = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?")
 _LEVEL = re.compile(r"\b(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|CRITICAL|FATAL)\b")
@@ -81,6 +81,6 @@ def _unquote(value: str) -> str:
     if not value.startswith('"'):
         return value
     try:
-        return str(orjson.loads(value))
-    except orjson.JSONDecodeError:  # Go has more escapes than JSON
+        return str(msgspec.json.decode(value))
+    except ValueError:  # Go has more escapes than JSON
         return value.strip('"')

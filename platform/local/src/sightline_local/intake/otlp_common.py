@@ -6,11 +6,12 @@ import math
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 from google.protobuf import json_format
 from google.protobuf.message import DecodeError, Message
 from starlette.responses import Response
 
+from sightline_core import fast_json
 from sightline_local.hostname import HOSTNAME
 from sightline_local.intake.bodies import FullError, IntakeError
 from sightline_local.intake.item_limits import check_counts, check_json
@@ -62,7 +63,7 @@ def parse[M: Message](message: type[M], body: bytes, content_type: str) -> M:
         raise IntakeError(415, f"unsupported content-type `{content_type[:60]}`; use {PROTOBUF} or {JSON}")
     check_json(body)
     try:
-        data = orjson.loads(body)
+        data = fast_json.loads(body)
         if not isinstance(data, dict):
             raise IntakeError(400, f"invalid {message.__name__}: expected a JSON object")
         return json_format.ParseDict(_prepare_json(data), message(), ignore_unknown_fields=True)
@@ -160,7 +161,7 @@ def read_resource_tags(resource: Mapping[str, Any]) -> list[str]:
 def respond(content_type: str, message: Message) -> Response:
     """Return a response with a message in the encoding of the request."""
     if content_type == JSON:
-        return Response(orjson.dumps(json_format.MessageToDict(message)), media_type=JSON)
+        return Response(msgspec.json.encode(json_format.MessageToDict(message)), media_type=JSON)
     return Response(message.SerializeToString(), media_type=PROTOBUF)
 
 
@@ -169,7 +170,7 @@ def respond_error(content_type: str, error: IntakeError) -> Response:
     code = 14 if isinstance(error, FullError) else 3  # UNAVAILABLE, INVALID_ARGUMENT
     headers = {"retry-after": "1"} if isinstance(error, FullError) else {}
     if content_type == JSON:
-        body = orjson.dumps({"code": code, "message": error.reason})
+        body = msgspec.json.encode({"code": code, "message": error.reason})
         return Response(body, error.status, headers, JSON)
     text = error.reason[:250].encode()  # at most 1000 bytes, without splitting a character
     # message Status { int32 code = 1; string message = 2; }, encoded here to avoid a dependency.

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 
 from sightline_core.log_status import STATUS_FIELDS
 from sightline_local.intake import log_records
@@ -63,7 +63,7 @@ def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColu
 def _read_body(body: Any) -> tuple[str, dict[str, Any], dict[str, Any]]:
     """Return the message, fields and levels of a body, which may be a line that a collector has read from a file."""
     if not isinstance(body, str):
-        return orjson.dumps(body).decode(), {}, {}
+        return msgspec.json.encode(body).decode(), {}, {}
     if fields := log_records.read_json_message(body):
         levels = log_records.find_levels(fields)
     else:

@@ -3,7 +3,7 @@
 import struct
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-import orjson
+import msgspec
 
 from sightline_datadog.names import normalize_service
 from sightline_local.intake.ddtrace import MEASURED_KINDS
@@ -132,7 +132,7 @@ def _describe(span: Span, owner: _Owner, start_ns: int, *, is_root: bool) -> _De
         _text(get("http.route")),
         _text(get("sightline.traffic")),
         _text(get("sightline.fault")),
-        orjson.dumps(owner.attributes | own).decode(),
+        msgspec.json.encode(owner.attributes | own).decode(),
     )
 
 

@@ -7,9 +7,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import msgspec
-import orjson
 
-from sightline_local.intake.item_limits import MAX_OBJECTS, check_counts, count_msgpack
+from sightline_core import fast_json
+from sightline_local.intake.item_limits import MAX_OBJECTS, MAX_STORED_DEPTH, check_counts, count_msgpack
 
 LINKS = "_dd.span_links"
 EVENTS = "events"
@@ -51,7 +51,7 @@ class Event(msgspec.Struct):
 
 def write_links(links: Sequence[Link]) -> str:
     """Return the value of the tag `_dd.span_links`."""
-    return orjson.dumps(
+    return msgspec.json.encode(
         [
             {
                 "trace_id": f"{link.trace_id_high or 0:016x}{link.trace_id:016x}",
@@ -67,7 +67,7 @@ def write_links(links: Sequence[Link]) -> str:
 
 def write_events(events: Sequence[Event]) -> str:
     """Return the value of the tag `events`."""
-    return orjson.dumps(
+    return msgspec.json.encode(
         [
             {
                 "name": event.name,
@@ -88,7 +88,7 @@ def read_structs(structs: Mapping[str, bytes]) -> dict[str, Any]:
     for key, packed in structs.items():
         try:
             value = msgspec.msgpack.decode(packed)
-            tags[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))
+            tags[key] = fast_json.loads(msgspec.json.encode(value, enc_hook=str), MAX_STORED_DEPTH)
         except msgspec.DecodeError, TypeError, ValueError, RecursionError:
             continue
     return tags

@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-import orjson
+import msgspec
 
+from sightline_core import fast_json
 from sightline_core.typed_values import items, mapping
 from sightline_local.reads.run_causes import find_run_cause
 from sightline_local.reads.sql_conditions import Where
@@ -113,8 +114,8 @@ def _describe_file(store: Store, run_id: str, name: str, size: int) -> dict[str,
 def read_check(text: str | None) -> dict[str, Any]:
     """Return the definition of a journey or probe from its JSON. `runbook` is any text, not yet a safe link."""
     try:
-        check = mapping(orjson.loads(text or "{}"))
-    except orjson.JSONDecodeError:
+        check = mapping(fast_json.loads((text or "{}").encode()))
+    except ValueError:
         check = {}
     return {
         **{name: _text(check.get(name)) or "" for name in ("summary", "owner", "runbook")},
@@ -127,7 +128,7 @@ def read_check(text: str | None) -> dict[str, Any]:
 
 def _read_details(attributes: str) -> dict[str, Any]:
     """Return what the attributes of a record say beyond the table `runs`. `evidence` has the paths at the runner."""
-    run = mapping(mapping(orjson.loads(attributes)).get("run"))
+    run = mapping(mapping(msgspec.json.decode(attributes)).get("run"))
     return {
         **{name: _text(run.get(name)) for name in _TEXTS},
         **{name: _number(run.get(name)) for name in _NUMBERS},

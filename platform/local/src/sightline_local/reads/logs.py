@@ -4,7 +4,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any
 
-import orjson
+import msgspec
 
 from sightline_core.log_status import CRITICAL_STATUSES, ERROR_STATUSES
 from sightline_investigation.spans.sample import SPAN_ERROR
@@ -97,7 +97,7 @@ def log_row(row: tuple[Any, ...]) -> dict[str, Any]:
         "message": message,
         "trace_id": None if low is None else hex_id(high, low),
         "span_id": None if span is None else f"{span:016x}",
-        "attributes": orjson.loads(attributes or b"{}"),
+        "attributes": msgspec.json.decode(attributes or b"{}"),
     }
 
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-import orjson
+import msgspec
 
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import COLUMNS, log_row
@@ -88,5 +88,5 @@ def span_row(row: tuple[Any, ...], start: int) -> dict[str, Any]:
         "error": error,
         "status_code": status,
         "source": source,
-        "tags": orjson.loads(tags or b"{}"),
+        "tags": msgspec.json.decode(tags or b"{}"),
     }

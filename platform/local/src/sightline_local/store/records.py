@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
-import orjson
+import msgspec
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.search_matcher import attribute_of, list_texts
@@ -105,7 +105,7 @@ def _read(rows: Rows, window: tuple[int, int], kind: str | None) -> Iterator[Rec
 def read_attributes(stored: str | None) -> Record:
     """Return stored attributes by their names with dots."""
     attributes: Record = {}
-    _flatten(orjson.loads(stored or "{}"), "", attributes)
+    _flatten(msgspec.json.decode(stored or "{}"), "", attributes)
     return attributes
 
 

@@ -13,8 +13,8 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+import msgspec
 import numpy as np
-import orjson
 from numpy.typing import NDArray
 
 from sightline_core import atomic_files
@@ -234,8 +234,8 @@ def write_run(run: Run, folder: Path) -> int:
 
 def _write_file(stem: Path, source: str, records: list[dict[str, Any]]) -> None:
     if source == "cloudtrail":
-        suffix, content = ".json.gz", orjson.dumps({"Records": records})
+        suffix, content = ".json.gz", msgspec.json.encode({"Records": records})
     else:
-        suffix, content = ".jsonl.gz", b"".join(orjson.dumps(record) + b"\n" for record in records)
+        suffix, content = ".jsonl.gz", b"".join(msgspec.json.encode(record) + b"\n" for record in records)
     stem.parent.mkdir(parents=True, exist_ok=True)
     stem.with_suffix(suffix).write_bytes(gzip.compress(content, compresslevel=4, mtime=0))

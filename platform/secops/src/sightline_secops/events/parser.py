@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
-import orjson
+import msgspec
 
 from sightline_secops.events.sources import cloudtrail, kubernetes, sign_in, vault
 from sightline_secops.events.sources.parse_result import PARTIAL, ParseResult
@@ -85,11 +85,7 @@ def parse_linked(record: Mapping[str, Any], origin: str) -> ParseResult | None:
         if isinstance(detail := record.get("detail"), str) and has_audit_record(detail.encode()):
             raise ValueError(AMBIGUOUS)
         return None
-    try:
-        text = orjson.dumps(record)
-    except orjson.JSONEncodeError:
-        raise ValueError("the record is of no known kind, and nested too deeply") from None
-    if has_audit_record(text):
+    if has_audit_record(msgspec.json.encode(record)):
         raise ValueError(AMBIGUOUS)
     if _LOG_FIELDS.isdisjoint(record):
         raise ValueError("not a record of CloudTrail, Kubernetes, Vault or a service's log")

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-import orjson
+from msgspec.json import encode
 
 if TYPE_CHECKING:
     from sightline_secops.model.events import Source
@@ -76,7 +76,7 @@ class Fields:
                 pending += [(node, item) for item in value]
                 continue
             for number in node.fields:
-                values.append((number, value if value is None or isinstance(value, str) else _write(value)))  # noqa: PERF401 - mostly one or none
+                values.append((number, value if value is None or isinstance(value, str) else encode(value).decode()))  # noqa: PERF401 - mostly one or none
             if node.below and isinstance(value, dict):
                 pending += [(node.below[key], value[key]) for key in node.below.keys() & value.keys()]
         if None in self._numbers:
@@ -91,14 +91,6 @@ class Fields:
                 above.below[".".join(parts[start:end])] = node
             nodes.append(node)
         return nodes[-1]
-
-
-def _write(value: Any) -> str:
-    try:
-        return orjson.dumps(value).decode()
-    except TypeError:
-        # It is nested more deeply than orjson writes, which must not hide it from a rule.
-        return _join_texts(value)
 
 
 def _join_texts(value: Any) -> str:

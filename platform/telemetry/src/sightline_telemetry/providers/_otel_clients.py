@@ -72,7 +72,6 @@ def install(inner: trace.TracerProvider, calls: CallNames) -> None:
     disabled = set(listed.replace("-", "_").replace(",", " ").split())
     provider = _ClientProvider(inner, calls)
     register_post_import_hook(_otel_drivers.patch_engines, "sqlalchemy.engine")
-    register_post_import_hook(_otel_drivers.patch_suppression, f"{_PACKAGE}.dbapi")
     for name in ("dbapi", "psycopg", "psycopg2"):
         register_post_import_hook(_otel_drivers.patch_dbapi, f"{_PACKAGE}.{name}")
     if disabled.isdisjoint({"*", "sqlite3"}):

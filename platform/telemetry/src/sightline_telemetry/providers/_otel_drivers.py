@@ -2,10 +2,9 @@
 
 import sys
 from functools import cache
-from inspect import signature
 from typing import Any
 
-from opentelemetry.instrumentation.utils import is_instrumentation_enabled, suppress_instrumentation
+from opentelemetry.instrumentation.utils import suppress_instrumentation
 from opentelemetry.metrics import NoOpMeterProvider
 from opentelemetry.trace import TracerProvider
 
@@ -48,19 +47,6 @@ def patch_dbapi(module: Any) -> None:
         around(module.CursorTracer, "get_operation_name")(find_name)
 
 
-def patch_suppression(dbapi: Any) -> None:
-    """Make older versions of the DB-API's instrumentation obey `suppress_instrumentation`."""
-
-    def execute(original: Any, tracer: Any, cursor: Any, query: Any, /, *args: Any, **kwargs: Any) -> Any:
-        if is_instrumentation_enabled():
-            return original(tracer, cursor, query, *args, **kwargs)
-        return query(*args, **kwargs)
-
-    if not hasattr(dbapi, "is_instrumentation_enabled"):
-        with tolerate(dbapi.__name__, "queries may have two spans"):
-            around(dbapi.CursorTracer, "traced_execution")(execute)
-
-
 def patch_sqlite(provider: TracerProvider, sqlite3: Any) -> None:
     """Trace sqlite3 by the instrumentation of the DB-API, in subclasses of its connection and cursor.
 
@@ -76,10 +62,9 @@ def patch_sqlite(provider: TracerProvider, sqlite3: Any) -> None:
     with tolerate("sqlite3"):
         from opentelemetry.instrumentation.dbapi import CursorTracer, DatabaseApiIntegration
 
-        options: dict[str, Any] = {"tracer_provider": provider}
-        if "meter_provider" in signature(DatabaseApiIntegration).parameters:  # older versions record no metrics
-            options["meter_provider"] = NoOpMeterProvider()
-        integration = DatabaseApiIntegration(_SQLITE_INSTRUMENTATION, "sqlite", {}, **options)
+        integration = DatabaseApiIntegration(
+            _SQLITE_INSTRUMENTATION, "sqlite", {}, tracer_provider=provider, meter_provider=NoOpMeterProvider()
+        )
         tracer: Any = CursorTracer(integration)
         for module in (sqlite3, sqlite3.dbapi2):
             around(module, "connect")(connect)

@@ -118,10 +118,7 @@ class _Processor(BatchSpanProcessor):
 
     def shutdown(self) -> None:
         """Export the spans within the time limit and stop."""
-        try:
-            self._batch_processor.shutdown(int(self.timeout_s * 1000))
-        except AttributeError, TypeError:  # older versions take no time limit
-            run_limited(super().shutdown, self.timeout_s)
+        self._batch_processor.shutdown(int(self.timeout_s * 1000))
 
 
 @cache
@@ -263,7 +260,8 @@ class OtelTracing(OtelContext):
         from sightline_telemetry.providers.otel_sql import SummaryTracer
 
         usage = self._no_metrics.get_meter("sightline_telemetry").create_up_down_counter("db.client.connections.usage")
-        SummaryTracer(self._provider.get_tracer("sightline_telemetry.sqlalchemy"), engine, usage)
+        tracer = self._provider.get_tracer("sightline_telemetry.sqlalchemy")
+        SummaryTracer(tracer, engine, usage)  # type: ignore[no-untyped-call]  # contrib leaves its base untyped
 
         @around(engine, "raw_connection")
         def connect(original: Any) -> Any:

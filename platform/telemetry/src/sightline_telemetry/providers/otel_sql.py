@@ -10,7 +10,6 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
 
 from opentelemetry.instrumentation.sqlalchemy.engine import EngineTracer
-from opentelemetry.instrumentation.utils import is_instrumentation_enabled
 
 if TYPE_CHECKING:
     from opentelemetry.trace import Span
@@ -41,25 +40,16 @@ def summarise(statement: str) -> str:
 class SummaryTracer(EngineTracer):
     """The tracer of the SQLAlchemy instrumentation, with the summary as span name and `db.query.summary`."""
 
-    def __init__(self, tracer: Any, engine: Any, connections_usage: Any, *options: Any, **named: Any) -> None:
-        # Newer versions have renamed the third argument.
-        super().__init__(tracer, engine, connections_usage, *options, **named)  # type: ignore[no-untyped-call]
-
-    def _before_cur_exec(self, conn: Any, cursor: Any, statement: Any, params: Any, *rest: Any) -> Any:
-        if not is_instrumentation_enabled():  # older versions do not check this
-            return statement, params
-        return super()._before_cur_exec(conn, cursor, statement, params, *rest)  # type: ignore[no-untyped-call]  # contrib leaves it untyped
-
     def _operation_name(self, db_name: str | None, statement: object) -> str:
         del db_name
         return (summarise(statement) if isinstance(statement, str) else "") or str(self.vendor)
 
     def _set_db_client_span_attributes(self, span: Span, statement: object, *rest: Any) -> None:
-        # Newer versions pass the name of the database before the attributes.
+        # The attributes come last; what precedes them differs between versions.
         super()._set_db_client_span_attributes(span, statement, *rest)
         name = self._operation_name(None, statement)
         span.set_attribute("db.query.summary", name)
         span.set_attribute("db.operation.name", name.partition(" ")[0])
-        for key in ("db.namespace", "db.name"):  # the current convention, and that of older versions
+        for key in ("db.namespace", "db.name"):  # OTEL_SEMCONV_STABILITY_OPT_IN chooses between them
             if self.vendor == "sqlite" and (path := rest[-1].get(key)):
                 span.set_attribute(key, PurePath(path).stem)

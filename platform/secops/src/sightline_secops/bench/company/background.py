@@ -120,7 +120,8 @@ class Background:
         return rows
 
     def _find_rates(self, hour: int) -> NDArray[np.float64]:
-        return np.where((self._since <= hour) & (hour < self._until), self._rate * self._presence[self._actor, hour], 0)
+        rates: NDArray[np.float64] = self._rate * self._presence[self._actor, hour]
+        return np.where((self._since <= hour) & (hour < self._until), rates, 0)
 
 
 def find_region(team: int | NDArray[np.intp]) -> int | NDArray[np.intp]:

@@ -93,7 +93,8 @@ class Stage:
 
     def take_rows(self) -> NDArray[np.void]:
         """Return the requests that were made since the last call, in order of time."""
-        rows, self._rows = np.array(self._rows, ROW), []
+        rows: NDArray[np.void] = np.array(self._rows, ROW)
+        self._rows = []
         return rows[np.argsort(rows["time"], kind="stable")]
 
 

@@ -7,8 +7,7 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-import orjson
-
+from sightline_core import fast_json
 from sightline_secops.events.formats.cluster_names import find_cluster
 from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS, VAULT_PREFIX
 from sightline_secops.events.formats.exports import PARTIAL_REPLY, READABLE_EXPORTS, is_partial
@@ -164,8 +163,8 @@ class JsonSplitter:
         values, name = self._values, self._name
         while (end := text.find(b"\n", at, limit)) > 0:
             try:
-                values.append((orjson.loads(text[at:end]), f"{name}:{line}"))
-            except orjson.JSONDecodeError:
+                values.append((fast_json.loads(text[at:end]), f"{name}:{line}"))
+            except ValueError:
                 break
             at, line = end + 1, line + 1
         if at == buffer.at:
@@ -207,8 +206,8 @@ class JsonSplitter:
             if text[max(at, end - 80) : end].rstrip().endswith(b","):
                 break
         try:
-            values = orjson.loads(b"".join((b"[", text[at : text.rfind(b",", at, end)], b"]"))) if end > 0 else []
-        except orjson.JSONDecodeError:
+            values = fast_json.loads(b"".join((b"[", text[at : text.rfind(b",", at, end)], b"]"))) if end > 0 else []
+        except ValueError:
             values = []
         if not values:
             position.careful_until = position.offset + (end if end > 0 else limit) - at

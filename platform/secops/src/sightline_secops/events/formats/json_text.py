@@ -4,15 +4,12 @@ import re
 from itertools import islice
 from typing import Any
 
-import orjson
-
+from sightline_core import fast_json
 from sightline_core.quantities import format_size
 
 MAX_RECORD_BYTES = 12 << 20
 """The most bytes of one record. Lists of records may have any size."""
 TOO_LONG = f"the record is longer than {format_size(MAX_RECORD_BYTES)}"
-_MAX_DEPTH = 1024
-"""The limit of orjson."""
 MAX_VALUES = 300_000
 
 STRING = rb'"(?:[^"\\\n]++|\\.)*+"'
@@ -50,8 +47,8 @@ def find_end(text: bytearray, start: int, limit: int) -> int | None:
                 return None
             raise ValueError("not JSON: the record is cut off")
         depth += 1 if text[at] in b"[{" else -1
-        if depth > _MAX_DEPTH:
-            raise ValueError(f"the record is nested more than {_MAX_DEPTH} levels deep")
+        if depth > fast_json.MAX_DEPTH:
+            raise ValueError(f"the record is nested more than {fast_json.MAX_DEPTH} levels deep")
         at += 1
     return at
 
@@ -65,16 +62,16 @@ def load(text: bytes | bytearray) -> tuple[Any, bool]:
     if len(text) > MAX_VALUES and _has_too_many_values(text):
         raise ValueError(f"the record has more than {MAX_VALUES:,} values")
     try:
-        return orjson.loads(text), False
-    except orjson.JSONDecodeError as error:
-        reason = f"not JSON: {error.msg}"
+        return fast_json.loads(text), False
+    except ValueError as error:
+        reason = f"not JSON: {error}"
     repaired = _ESCAPE.sub(lambda match: "\\ufffd" if match[1] else match[0], text.decode(errors="replace")).encode()
     if repaired == text:
         raise ValueError(reason)
     try:
-        return orjson.loads(repaired), True
-    except orjson.JSONDecodeError as error:
-        raise ValueError(f"not JSON: {error.msg}") from None
+        return fast_json.loads(repaired), True
+    except ValueError as error:
+        raise ValueError(f"not JSON: {error}") from None
 
 
 def close_truncated(text: bytes) -> dict[str, Any] | None:
