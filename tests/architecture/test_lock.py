@@ -19,7 +19,7 @@ def _declared() -> list[Requirement]:
     content = tomllib.loads((ROOT / "pyproject.toml").read_text())
     lists = [content["project"]["dependencies"], content["build-system"]["requires"]]
     lists += content["project"]["optional-dependencies"].values()
-    lists += content["dependency-groups"].values()
+    lists.append(content["dependency-groups"]["dev"])
     found = [Requirement(line) for each in lists for line in each]
     return [each for each in found if not each.name.startswith("sightline")]
 

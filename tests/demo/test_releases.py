@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import orphan_cleanup, ports, stack
+from sightline_demo import ports, stack
 from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
 from sightline_demo.options import Options
 from sightline_demo.playground import releases as module
 from sightline_demo.playground.releases import Release, Releases, read_result
-from sightline_demo.supervisor import Completed, Supervisor
+from sightline_demo.supervisor import Completed, Supervisor, find_run_processes
 from tests.demo.test_playground import DEMO, playground
 from tests.support.mock_server import MockServer, json_response
 from tests.support.tables import table
@@ -64,7 +64,7 @@ class Rollout:
 
     def wait_for_end(self):
         wait_until(lambda: not self.releases.latest.is_running)
-        assert orphan_cleanup.find_run_processes(self.run_id) == []
+        assert find_run_processes(self.run_id) == []
         return self.releases.latest
 
     def list_switches(self):

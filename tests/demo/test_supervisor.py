@@ -13,10 +13,9 @@ import psutil
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import orphan_cleanup
 from sightline_demo.environment import RUN_MARK
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
-from sightline_demo.supervisor import ProcessSpec, Supervisor, tail
+from sightline_demo.supervisor import ProcessSpec, Supervisor, find_run_processes, tail
 from tests.support.waiting import DEADLINE_S, wait_until
 
 # They sleep for longer than any wait, so that none passes a test by ending on its own.
@@ -186,4 +185,4 @@ def test_no_process_outlives_a_signalled_demo(tmp_path: Path, number: signal.Sig
     demo.send_signal(number)
     assert demo.wait(DEADLINE_S) == (-signal.SIGKILL if number is signal.SIGKILL else 130)
     wait_until(lambda: not any(map(lives, family)), lambda: [pid for pid in family if lives(pid)])
-    assert orphan_cleanup.find_run_processes(run_id) == []
+    assert find_run_processes(run_id) == []

@@ -11,8 +11,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from sightline_core import orphan_cleanup
 from sightline_core.console import Console
-from sightline_demo import orphan_cleanup, ports, stack, traffic
+from sightline_demo import ports, stack, traffic
 from sightline_demo.context import RunContext, command
 from sightline_demo.environment import build_environment
 from sightline_demo.interrupt import Interrupt

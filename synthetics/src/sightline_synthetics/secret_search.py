@@ -15,6 +15,8 @@ from html.entities import html5
 from itertools import accumulate
 from urllib.parse import quote_plus, unquote
 
+from sightline_core.base64_alphabets import to_standard_alphabet
+
 Span = tuple[int, int]
 
 MAX_ESCAPE_LAYERS = 16
@@ -70,7 +72,7 @@ class SecretSearch:
         # A run may begin with other text, such as a path, so the encoding can start at any character.
         for shift in range(4):
             whole_groups = joined[shift : len(joined) - (len(joined) - shift) % 4]
-            decoded = base64.urlsafe_b64decode(whole_groups).decode("latin-1")
+            decoded = base64.b64decode(to_standard_alphabet(whole_groups)).decode("latin-1")
             for start, end in self._find(decoded, depth + 1):
                 matching.add(runs[bisect_right(ends, shift + (start + end) // 2 * 4 // 3)])
         return matching

@@ -7,6 +7,7 @@ import pytest
 from sightline_kube.runbooks import check
 from sightline_kube.runbooks.links import Folder
 from sightline_kube.runbooks.markdown import read_page
+from tests.support.tables import table
 
 SECTIONS = "".join(f"## {each}\n\nwords\n\n" for each in ("Symptoms", "Impact", "Diagnosis", "Repair", "Verification"))
 
@@ -81,5 +82,30 @@ def test_only_a_matching_fence_closes_a_block() -> None:
     assert [(block.language, [line.text for line in block.lines]) for block in page.blocks] == [
         ("md", ["```sh", "ls", "```"]),
         ("sh", ["```"]),
-        ("sh", ["ls", ""]),
+        ("sh", ["ls"]),
     ]
+
+
+@table(
+    "text, found",
+    {
+        "a block under a numbered step": ("1. Look:\n\n    ```sh\n    kubctl get\n    ```\n", [("RUN003", 4, 5)]),
+        "a block in a nested list": ("- a\n  - b\n\n    ```sh\n    kubctl get\n    ```\n", [("RUN003", 5, 5)]),
+        "a block in a quotation": ("> ```sh\n> kubctl get\n> ```\n", [("RUN003", 2, 3)]),
+        "Windows line ends": ("1. Look:\r\n\r\n\t```sh\r\n\tkubctl get\r\n\t```\r\n", [("RUN003", 4, 2)]),
+        "an indented block": ("Look:\n\n    kubctl get\n", [("RUN006", 3, 5)]),
+        "a reference to a missing file": ("See [a][b].\n\n[b]: gone.md\n", [("RUN005", 3, 6)]),
+        "a reference to a missing heading": ("See [b].\n\n[B]: #gone\n", [("RUN005", 3, 6)]),
+        "a reference to a heading": ("# Top\nSee [a][b].\n\n[b]: #top\n", []),
+        "a reference without a definition": ("See\n[`a`][b] and [c][].\n", [("RUN005", 2, 7), ("RUN005", 2, 15)]),
+        "brackets that are no reference": ("items[0][1], `[a][b]`, \\[a][b] and [x]\n", []),
+        "a link over two lines": ("See [the\nother](gone.md).\n", [("RUN005", 2, 8)]),
+        "one target twice": ("[a](gone.md) and\n[b](gone.md)\n", [("RUN005", 1, 5), ("RUN005", 2, 5)]),
+        "a link in a table": ("| a |\n|---|\n| b |\n| [c](gone.md) |\n", [("RUN005", 4, 7)]),
+        "a link in a comment": ("<!-- [a](gone.md) -->\n", []),
+        "an underlined heading": ("Top\n===\n[a](#top)\n", []),
+    },
+)
+def test_markdown_is_read_as_it_is_shown(text, found):
+    findings = check({"README.md": text}, Folder())
+    assert [(finding.code, finding.span.line, finding.span.column) for finding in findings] == found

@@ -1,5 +1,6 @@
 """The formats of the report, and its list of services."""
 
+import html
 import json
 from dataclasses import replace
 
@@ -44,7 +45,7 @@ def test_the_team_with_most_dead_monitors_comes_first():
 
 def test_a_report_to_pass_around_explains_each_verdict():
     for document in (format_page(REPORT), text.format_markdown(REPORT)):
-        assert all(text.LEGEND[health] in document for health in Health)
+        assert all(text.LEGEND[health] in html.unescape(document) for health in Health)
 
 
 def test_names_stay_text_in_the_terminal_and_in_json():

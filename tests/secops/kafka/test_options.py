@@ -22,7 +22,7 @@ KAFKA = "--kafka=127.0.0.1:1"
         ([KAFKA, "--scope=a=1", "--scope=b=1"], "also in the scope `a`"),
         ([KAFKA, "--scope=a=topic:other"], "is not read"),
         (["--kafka=me:secret@127.0.0.1:1"], "credentials into --kafka-config"),
-        ([KAFKA], "needs the extra `kafka`"),
+        ([KAFKA], "needs the extra `kafka`" if sys.version_info < (3, 15) else "--kafka needs Python 3.14"),
     ],
 )
 def test_mistakes_are_refused(capsys, monkeypatch, words, error):

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_slo.status.model import Alert, SloStatus, State
-from sightline_slo.status.page import chart, page
+from sightline_slo.status.page import page
 from tests.support.golden import hold
 
 if TYPE_CHECKING:
@@ -44,12 +44,12 @@ def test_slos_of_one_key_have_their_own_names_and_links() -> None:
 def test_a_chart_stays_on_its_canvas() -> None:
     """A budget that is overdrawn many times, one point alone and none at all are drawn within the frame, or not."""
     for history in (((NOW, 1e9), (NOW, -1e9)), ((NOW - DAY, 50.0),), ((NOW - 99 * DAY, 5.0), (NOW + DAY, 5.0))):
-        drawn = chart(SloStatus("a", "a", "a", 30 * DAY, 99.0, State.OK, history=history), NOW)
+        drawn = page([SloStatus("a", "a", "a", 30 * DAY, 99.0, State.OK, history=history)], "here", NOW)
         path = drawn.partition('class="left" d="')[2].partition('"')[0]
         numbers = [float(each) for each in path.replace("M", "").replace("L", "").split()]
         assert all(0 <= x <= 640 for x in numbers[::2])
         assert max(numbers[1::2]) <= 200
-    assert chart(SloStatus("a", "a", "a", 30 * DAY, 99.0, State.OK), NOW) == ""
+    assert "<svg" not in page([SloStatus("a", "a", "a", 30 * DAY, 99.0, State.OK)], "here", NOW)
 
 
 @pytest.mark.costly

@@ -253,7 +253,7 @@ def test_a_journey_runs_after_its_window_is_removed(stage: Stage) -> None:
         ("--metrics=telemetry", 2, "no metrics would be sent"),
         ("--listen=4290", 2, "HOST:PORT"),
         ("--location=EU West", 2, "lower-case"),
-        ("--state={folder}/taken", 2, "another runner uses the state directory"),
+        ("--state={folder}/taken", 2, "the state directory is in use"),
         ("hom", 2, "did you mean `home`"),
         ("home", 2, "no target for `home`"),
         ("--target=http://127.0.0.1:{port}", 2, "SIGHTLINE_CHROMIUM"),

@@ -245,9 +245,11 @@ def test_files_of_one_cluster_share_its_key_and_others_do_not() -> None:
     assert "VLT117" in {finding.code for finding in two.findings}
 
 
-@pytest.mark.parametrize(("schedule", "codes"), [("*/15 * ? * *", []), ("*/15 ? * * ?", []), ("0 ? ? * *", ["VLT150"])])
-def test_a_question_mark_in_a_schedule_is_a_star(schedule: str, codes: list[str]) -> None:
-    """As it is for Kubernetes."""
+@pytest.mark.parametrize(
+    ("schedule", "codes"),
+    [("*/15 ? * * ?", []), ("*/15 * * * 0-6", []), ("0 ? ? * *", ["VLT150"]), ("*/15 * * * 1-5", ["VLT150"])],
+)
+def test_a_schedule_is_read_as_kubernetes_reads_it(schedule: str, codes: list[str]) -> None:
     spec = yaml.safe_load(HUB.read_text())
     spec["snapshots"]["schedule"] = schedule
     assert [finding.code for finding in run_lint(yaml.safe_dump(spec)).findings] == codes

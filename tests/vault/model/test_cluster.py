@@ -81,6 +81,8 @@ def test_the_hub_is_read_whole() -> None:
         (("recovery_threshold",), 1, "invalid recovery threshold 1 for 3 operators"),
         (("snapshots", "keep_days"), 30, "snapshots are locked for 30 days, but kept for 30"),
         (("snapshots", "schedule"), "hourly", "invalid cron schedule `hourly`"),
+        (("snapshots", "schedule"), "0 * * * 1-7", "invalid cron schedule `0 * * * 1-7`"),
+        (("snapshots", "drill_schedule"), "0 4 31 2 *", "invalid cron schedule `0 4 31 2 *`"),
         (("autopilot",), {"min_quorum": 1}, "invalid min_quorum 1 for 5 servers"),
         (("roles", 0, "service_accounts"), ["*"], "the role payments allows any of `service_accounts`"),
         (("roles", 0, "namespaces"), [], "the role payments allows any of `namespaces`"),

@@ -152,6 +152,7 @@ def test_a_minimal_spec_is_monitored_without_a_token_for_the_agent() -> None:
     ("fields", "key", "expected"),
     [
         ({"seal": {"key": "seal", "probe_every_s": 120}}, "kms", "min(last_4m)"),
+        ({"snapshots": {"bucket": "saves", "drill_schedule": "0 4 * * 0-6"}}, "drill-missing", "sum(last_2d)"),
         ({"snapshots": {"bucket": "saves", "drill_schedule": "0 4 * * 1"}}, "drill-missing", "sum(last_8d)"),
         ({"snapshots": {"bucket": "saves", "drill_schedule": "0 4 1 * *"}}, "drill-missing", "sum(last_1mo)"),
     ],

@@ -1,4 +1,4 @@
-"""Snapshots and drills work without what only Linux has: O_TMPFILE, /proc and prctl."""
+"""Snapshots and drills work without what only Linux has: O_TMPFILE and /proc."""
 
 import os
 import select
@@ -14,10 +14,8 @@ from sightline_vault.snapshots.take import link_file, open_unnamed_file
 from tests.support.waiting import DEADLINE_S
 
 DRILL = """
-import contextlib, ctypes, os, pathlib, sys
+import contextlib, os, pathlib, sys
 from sightline_vault.snapshots.temporary_server import _start
-if sys.argv[2] == "without prctl":
-    ctypes.CDLL = lambda name: object()
 with contextlib.ExitStack() as cleanup:
     _start(["sleep", "600"], os.environ, pathlib.Path(sys.argv[1]), cleanup)
     print("started", flush=True)
@@ -55,12 +53,11 @@ def test_only_the_folders_of_drills_that_have_ended_are_deleted(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("killed", [False, True])
-@pytest.mark.parametrize("system", ["as it is", "without prctl"])
-def test_the_server_ends_with_its_drill(tmp_path, system, killed):
+def test_the_server_ends_with_its_drill(tmp_path, killed):
     """Its log is a pipe, which becomes readable when the server has ended."""
     log = tmp_path / "log"
     os.mkfifo(log)
-    command = [sys.executable, "-c", DRILL, log, system]
+    command = [sys.executable, "-c", DRILL, log]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as drill, log.open() as pipe:
         assert drill.stdout.readline() == b"started\n"
         assert not select.select([pipe], [], [], 0.1)[0]

@@ -4,9 +4,16 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from sightline_core.typed_values import pick, pick_list, pick_text
-from sightline_datadog.answers import Partial, parse_metric_names, parse_tags, read_answer
-from sightline_datadog.names import normalize_metric, normalize_service
+from sightline_core.typed_values import pick, pick_text
+from sightline_datadog.answers import (
+    DEPENDENCIES_PATH,
+    Partial,
+    parse_calls,
+    parse_metric_names,
+    parse_tags,
+    read_answer,
+)
+from sightline_datadog.names import normalize_metric
 from sightline_datadog.series import Data, Failed, read_series
 from sightline_datadog.transport_protocol import Transport
 
@@ -25,8 +32,11 @@ class Reader:
     def list_callees(self, env: str) -> dict[str, list[str]]:
         """Return the services that each service calls, with those that a tracer has named after a library."""
         query = {"env": env, "start": self.now - WINDOW_S, "end": self.now}
-        path = "/api/v1/service_dependencies"
-        return self._read("the calls between services", "apm_read", path, _parse_callees, query=query) or {}
+        calls = self._read("the calls between services", "apm_read", DEPENDENCIES_PATH, parse_calls, query=query)
+        callees: dict[str, list[str]] = {}
+        for caller, callee in sorted(calls or ()):
+            callees.setdefault(caller, []).append(callee)
+        return callees
 
     def list_metrics(self, service: str, env: str) -> list[str]:
         """Return the names of a service's metrics. Datadog allows 100 such lists an hour."""
@@ -95,10 +105,3 @@ class Reader:
             self.failures.append(f"{what}: {result.reason}")
             return None
         return result.value
-
-
-def _parse_callees(body: Any) -> dict[str, list[str]]:
-    return {
-        normalize_service(caller): sorted({normalize_service(str(name)) for name in pick_list(entry, "calls")})
-        for caller, entry in body.items()
-    }

@@ -117,7 +117,7 @@ class Survey:
 
     def _propose_dependencies(self, service: str) -> Iterator[Proposal]:
         """Yield charts of a service's calls and of the services that it calls, and then tables of its calls."""
-        callees = [callee for callee in self._callees.get(service, ()) if callee != service]
+        callees = self._callees.get(service, [])
         # A tracer may give the spans of a library, such as `sqlite`, a service of their own.
         libraries = [name for name in callees if self._list_calls(name) and not self._find_entry(name, guess=False)]
         calls = [(other, operation) for other in ("", *libraries) for operation in self._list_calls(other or service)]

@@ -9,8 +9,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_datadog.names import normalize_service
 from sightline_datadog.series import Failed
 from sightline_datadog.transport_protocol import Answer
+
+DEPENDENCIES_PATH = "/api/v1/service_dependencies"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,3 +62,13 @@ def parse_metric_names(body: Any) -> list[str]:
 def parse_tags(body: Any) -> list[str]:
     """Return the sorted tags that can be queried, from an answer of `/api/v2/metrics/NAME/all-tags`."""
     return sorted(map(str, body["data"]["attributes"]["tags"] or ()))
+
+
+def parse_calls(body: Any) -> frozenset[tuple[str, str]]:
+    """Return each caller with a service that it calls, other than itself, from an answer of `DEPENDENCIES_PATH`."""
+    calls = (
+        (normalize_service(caller), normalize_service(callee))
+        for caller, entry in body.items()
+        for callee in entry["calls"] or ()
+    )
+    return frozenset((caller, callee) for caller, callee in calls if caller != callee)

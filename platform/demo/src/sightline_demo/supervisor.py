@@ -7,15 +7,16 @@ import contextlib
 import os
 import signal
 import subprocess
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Self
 
+from sightline_core import orphan_cleanup
 from sightline_core.errors import SightlineError
+from sightline_core.guardian import Guardian
 from sightline_core.outputs import shell
-from sightline_demo import orphan_cleanup
+from sightline_demo.environment import RUN_MARK
 
 if TYPE_CHECKING:
     from sightline_demo.interrupt import Interrupt
@@ -75,26 +76,18 @@ class Supervisor:
     run_id: str
     interrupt: Interrupt
     _running: list[RunningProcess] = field(default_factory=list)
-    _guardian: subprocess.Popen[str] | None = None
+    _guardian: Guardian | None = None
 
     def __enter__(self) -> Self:
-        """Start the guardian (`orphan_cleanup`), which ends all processes if the demo is killed."""
-        self._guardian = subprocess.Popen(  # noqa: S603 - fixed arguments
-            [sys.executable, "-I", "-S", orphan_cleanup.__file__, self.run_id],
-            stdin=subprocess.PIPE,
-            text=True,
-            start_new_session=True,
-        )
+        """Start the guardian, which ends all processes if the demo is killed."""
+        self._guardian = Guardian(_mark(self.run_id))
         return self
 
     def __exit__(self, *_exception: object) -> None:
         """End all processes."""
         self.stop_all()
-        if self._guardian is not None and self._guardian.stdin is not None:
-            self._notify_guardian("bye")
-            with contextlib.suppress(OSError):
-                self._guardian.stdin.close()
-            self._guardian.wait()
+        if self._guardian:
+            self._guardian.close()
 
     @property
     def running(self) -> tuple[RunningProcess, ...]:
@@ -117,7 +110,8 @@ class Supervisor:
             process = self._popen(spec.argv, spec.env, stdout=log, stderr=subprocess.STDOUT)
         running = RunningProcess(spec, process, self.interrupt.clock())
         self._running.append(running)
-        self._notify_guardian(f"+{process.pid}")
+        if self._guardian:
+            self._guardian.guard(process.pid)
         return running
 
     def run(self, argv: Sequence[str], env: Mapping[str, str], *, scratch: Path, timeout: float) -> Completed:
@@ -132,12 +126,14 @@ class Supervisor:
         out, err = scratch / "stdout", scratch / "stderr"
         with out.open("wb") as stdout, err.open("wb") as stderr:
             process = self._popen(argv, env, stdout=stdout, stderr=stderr)
-        self._notify_guardian(f"+{process.pid}")
+        if self._guardian:
+            self._guardian.guard(process.pid)
         try:
             done = self.interrupt.wait_until(lambda: process.poll() is not None, timeout=timeout)
         finally:
             end_group(process, grace_s=3.0)
-            self._notify_guardian(f"-{process.pid}")
+            if self._guardian:
+                self._guardian.release(process.pid)
         if not done:
             raise SightlineError(
                 "command timed out",
@@ -196,7 +192,8 @@ class Supervisor:
         code = end_group(running.process, grace_s=running.spec.grace_s)
         if running in self._running:
             self._running.remove(running)
-        self._notify_guardian(f"-{running.process.pid}")
+        if self._guardian:
+            self._guardian.release(running.process.pid)
         return code
 
     def stop_all(self) -> None:
@@ -204,7 +201,7 @@ class Supervisor:
         while self._running:
             self.stop(self._running[-1])
         ours = {os.getpid(), self.guardian_pid}
-        for pid in orphan_cleanup.find_run_processes(self.run_id):
+        for pid in find_run_processes(self.run_id):
             if pid not in ours:
                 with contextlib.suppress(ProcessLookupError, PermissionError):
                     os.kill(pid, signal.SIGKILL)
@@ -224,13 +221,14 @@ class Supervisor:
         except OSError as error:
             raise SightlineError("cannot start a process", where=argv[0], why=str(error)) from error
 
-    def _notify_guardian(self, word: str) -> None:
-        if self._guardian is None or self._guardian.stdin is None:
-            return
-        # The guardian may have been killed; the supervisor cleans up itself.
-        with contextlib.suppress(OSError, ValueError):
-            self._guardian.stdin.write(word + "\n")
-            self._guardian.stdin.flush()
+
+def find_run_processes(run_id: str) -> list[int]:
+    """Return the running processes that have the run's ID in their environment (Linux only)."""
+    return orphan_cleanup.find_marked_processes(_mark(run_id))
+
+
+def _mark(run_id: str) -> str:
+    return f"{RUN_MARK}={run_id}"
 
 
 def end_group(process: subprocess.Popen[bytes], *, grace_s: float) -> int:

@@ -7,8 +7,20 @@ from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
-from sightline_core.durations import Form, parse_seconds
-from sightline_core.spec import Codes, Doc, Named, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
+from sightline_core.durations import Form
+from sightline_core.spec import (
+    Codes,
+    Doc,
+    Named,
+    Parsed,
+    ParseError,
+    Pattern,
+    Range,
+    Spec,
+    as_duration,
+    read_spec_text,
+    spec_class,
+)
 from sightline_core.variables import VARIABLE
 from sightline_drills.codes import INVALID
 
@@ -19,13 +31,6 @@ LATER_PAGES_S = 120
 _QUOTED = re.compile(r"""\\.|'[^']*'|"((?:\\.|[^"\\])*)\"""")
 _SHELL_SYNTAX = re.compile(r"[;|&<>`$*\n]|(^|\s)~")
 _DURATION_HELP = "use a duration from 1s to 24h, such as 90s or 1h30m"
-
-
-def _parse_duration(text: str) -> int:
-    seconds = parse_seconds(text, Form("dhms", "[0-9]{1,6}", several=True))
-    if not seconds or seconds > MAX_DURATION_S:
-        raise ParseError("invalid duration", help=_DURATION_HELP)
-    return seconds
 
 
 def _split_command(text: str) -> tuple[str, ...]:
@@ -44,7 +49,9 @@ def _split_command(text: str) -> tuple[str, ...]:
     return words
 
 
-Duration = Annotated[int, Parsed(_parse_duration, help=_DURATION_HELP)]
+Duration = Annotated[
+    int, as_duration(_DURATION_HELP, Form("dhms", "[0-9]{1,6}", several=True), maximum_s=MAX_DURATION_S)
+]
 Text = Annotated[str, Pattern(r"\S(.*\S)?", help="use one line of text")]
 Command = Annotated[tuple[str, ...], Parsed(_split_command)] | Annotated[tuple[str, ...], Range(least=1)]
 

@@ -10,8 +10,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+import rfc8785
+
+from sightline_core.base64_alphabets import to_standard_alphabet
 from sightline_core.errors import SightlineError
-from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
     from sightline_signing.signer import Signer, Verifier
@@ -41,7 +43,7 @@ class Envelope:
         """Return the envelope as canonical JSON."""
         signatures = [{"keyid": item.keyid, "sig": base64.b64encode(item.sig).decode()} for item in self.signatures]
         payload = base64.b64encode(self.payload).decode()
-        return canonical({"payload": payload, "payloadType": self.payload_type, "signatures": signatures}) + b"\n"
+        return rfc8785.dumps({"payload": payload, "payloadType": self.payload_type, "signatures": signatures}) + b"\n"
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,7 +175,7 @@ def strict_json(content: bytes, where: str) -> Any:
 def _base64(text: Any, field: str, where: str) -> bytes:
     # The specification allows both base64 alphabets.
     try:
-        return base64.b64decode(text.translate(str.maketrans("-_", "+/")), validate=True)
+        return base64.b64decode(to_standard_alphabet(text), validate=True)
     except (binascii.Error, AttributeError, ValueError) as error:
         raise _unreadable(where, f"`{field}` is not base64") from error
 

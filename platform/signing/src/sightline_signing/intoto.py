@@ -8,8 +8,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+import rfc8785
+
 from sightline_signing import dsse
-from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
     from sightline_signing.signer import Signer, Verifier
@@ -47,7 +48,7 @@ class Statement:
         for subject in self.subjects:
             if not subject.digest or not all(_HEX.fullmatch(value) for value in subject.digest.values()):
                 raise ValueError(f"the subject {subject.name} has no digest in lower-case hexadecimal")
-        return canonical(
+        return rfc8785.dumps(
             {
                 "_type": STATEMENT,
                 "subject": [{"name": subject.name, "digest": dict(subject.digest)} for subject in self.subjects],

@@ -4,6 +4,7 @@ import base64
 from pathlib import Path
 from typing import Any
 
+from sightline_core.base64_alphabets import to_standard_alphabet
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.typed_values import pick, pick_text
@@ -54,7 +55,7 @@ def unwrap(value: Any, where: str) -> Any:
     if not pick_text(envelope, "payloadType"):
         return value
     try:
-        payload = base64.b64decode(pick_text(envelope, "payload"), altchars=b"-_").decode()
+        payload = base64.b64decode(to_standard_alphabet(pick_text(envelope, "payload"))).decode()
     except ValueError as error:
         raise SightlineError("invalid envelope", where=where, why="its payload is not a text in base64") from error
     return parse_json(payload, f"{where}, payload")

@@ -15,7 +15,6 @@ from sightline_datadog.transport_protocol import Answer, Transport
 MAX_POINTS = 1440
 """The points of a series in one request; Datadog returns at most 1,500."""
 AGGREGATE_PATH = "/api/v2/spans/analytics/aggregate"
-DEPENDENCIES_PATH = "/api/v1/service_dependencies"
 _PERMISSIONS = {"/api/v1/metrics": "metrics_read", QUERY_PATH: "timeseries_query"}
 """All other paths need `apm_read`."""
 

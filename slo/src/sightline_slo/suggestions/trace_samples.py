@@ -6,9 +6,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from sightline_datadog.answers import DEPENDENCIES_PATH, parse_calls
 from sightline_datadog.names import normalize_resource, normalize_service
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
-from sightline_slo.suggestions.api import AGGREGATE_PATH, DEPENDENCIES_PATH, Api, RequestError
+from sightline_slo.suggestions.api import AGGREGATE_PATH, Api, RequestError
 from sightline_slo.suggestions.discovery import ACTIVE_S
 from sightline_slo.suggestions.known_names import is_health_check
 
@@ -52,16 +53,11 @@ class TraceReader:
 
     def read_callers(self) -> dict[str, set[str]]:
         """Return the direct callers of each service."""
-
-        def parse(body: Any) -> dict[str, set[str]]:
-            callers = defaultdict(set)
-            for caller, entry in body.items():
-                for callee in set(entry["calls"] or ()) - {caller}:
-                    callers[normalize_service(callee)].add(normalize_service(caller))
-            return callers
-
         query = {"env": self.env, "start": str(self.api.now - ACTIVE_S), "end": str(self.api.now)}
-        return self.api.read(DEPENDENCIES_PATH, parse, query)
+        callers = defaultdict(set)
+        for caller, callee in self.api.read(DEPENDENCIES_PATH, parse_calls, query):
+            callers[callee].add(caller)
+        return callers
 
     def list_roots(self, service: str) -> Roots:
         """Return the resources that are not called by another traced service."""

@@ -5,8 +5,10 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
-from sightline_core.spec import Doc, Each, Parsed, Pattern, Range, spec_class
+from sightline_core.durations import Form
+from sightline_core.spec import Doc, Each, Parsed, Pattern, Range, as_duration, spec_class
 from sightline_synthetics import check_model
+from sightline_synthetics.check_model import MAX_INTERVAL_S, MIN_INTERVAL_S
 from sightline_synthetics.probes import value_parsers
 
 VERSION = "sightline/v1"
@@ -16,10 +18,19 @@ Tag = Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)
 Filled = Annotated[str, Pattern(r"[\s\S]+", help="give it a text, or leave it out")]
 FileName = Annotated[str, Pattern(r"[^\x00]+", help="use a path, relative to this file")]
 SecretName = Annotated[str, Pattern("[A-Za-z_][A-Za-z0-9_]*", help="use the name of a secret, such as BACKUP_TOKEN")]
-Wait = Annotated[float, Parsed(value_parsers.parse_wait, help="use a duration of at most 5m, such as 500ms or 10s")]
-Interval = Annotated[int, Parsed(value_parsers.parse_interval, help="use a duration from 10s to 1d, such as 5m")]
-Period = Annotated[int, Parsed(value_parsers.parse_period, help="use a duration such as 15m, 1d or 1w")]
-Delay = Annotated[int, Parsed(value_parsers.parse_delay, help="use a duration such as 30s or 1h")]
+MAX_WAIT_S = 300
+_SHORT = Form(("ms", "s", "m"), r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
+_LONG = Form("smhdw", "[0-9]{1,9}", several=True)
+Wait = Annotated[
+    float,
+    as_duration("use a duration of at most 5m, such as 500ms or 10s", _SHORT, minimum_s=1e-9, maximum_s=MAX_WAIT_S),
+]
+Interval = Annotated[
+    int,
+    as_duration("use a duration from 10s to 1d, such as 5m", _LONG, minimum_s=MIN_INTERVAL_S, maximum_s=MAX_INTERVAL_S),
+]
+Period = Annotated[int, as_duration("use a duration such as 15m, 1d or 1w", _LONG)]
+Delay = Annotated[int, as_duration("use a duration such as 30s or 1h", _LONG, minimum_s=0)]
 Link = Annotated[str, Parsed(value_parsers.parse_link)]
 Host = Annotated[str, Parsed(value_parsers.parse_host)]
 Port = Annotated[int, Parsed(value_parsers.parse_port, scalars=json.dumps)]

@@ -4,49 +4,13 @@ import ipaddress
 import re
 from urllib.parse import urlsplit
 
-from sightline_core.durations import Form, parse_duration
 from sightline_core.http_client import is_http_url
 from sightline_core.spec import ParseError
-from sightline_synthetics import check_model
 from sightline_synthetics.probes.model import SECRET
 
-MAX_BUDGET_S = 300
 MAX_PORT = 65_535
-_SHORT = Form(("ms", "s", "m"), r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
-_LONG = Form("smhdw", "[0-9]{1,9}", several=True)
 _HOST = re.compile(r"[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*\.?")
 _LIKE_SECRET = re.compile(r"\$\{+\s*secret", re.IGNORECASE)
-
-
-def parse_wait(text: str) -> float:
-    """Return the seconds of a budget or a latency."""
-    seconds = parse_duration(text, _SHORT)
-    if seconds is None or not 0 < seconds <= MAX_BUDGET_S:
-        raise ParseError(f"invalid duration `{text}`")
-    return float(seconds)
-
-
-def parse_interval(text: str) -> int:
-    """Return the seconds of a schedule."""
-    seconds = parse_delay(text)
-    if not check_model.MIN_INTERVAL_S <= seconds <= check_model.MAX_INTERVAL_S:
-        raise ParseError(f"invalid interval `{text}`")
-    return seconds
-
-
-def parse_period(text: str) -> int:
-    """Return whole seconds above 0."""
-    if seconds := parse_delay(text):
-        return seconds
-    raise ParseError(f"invalid period `{text}`")
-
-
-def parse_delay(text: str) -> int:
-    """Return whole seconds."""
-    seconds = parse_duration(text, _LONG)
-    if seconds is None:
-        raise ParseError(f"invalid duration `{text}`")
-    return int(seconds)
 
 
 def parse_template(text: str) -> str:

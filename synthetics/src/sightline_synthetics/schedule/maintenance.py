@@ -12,9 +12,20 @@ from typing import Annotated, ClassVar
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Span, has_errors, ordered
-from sightline_core.durations import Form, parse_seconds
+from sightline_core.durations import Form
 from sightline_core.files import read_text
-from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
+from sightline_core.spec import (
+    Codes,
+    Doc,
+    Parsed,
+    ParseError,
+    Pattern,
+    Range,
+    Spec,
+    as_duration,
+    read_spec_text,
+    spec_class,
+)
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_synthetics import check_model
 from sightline_synthetics.schedule.windows import Recurrence, Window
@@ -67,12 +78,6 @@ def _restore_time(number: object) -> str:
     return f"{number // 60}:{number % 60:02}" if number < 3600 else str(dt.timedelta(seconds=number))
 
 
-def _parse_duration(text: str) -> int:
-    if seconds := parse_seconds(text, _DURATION):
-        return seconds
-    raise ParseError(f"invalid duration `{text}`")
-
-
 def _parse_day(text: str) -> int:
     for number, day in enumerate(_DAYS):
         if text.lower() in {day, day[:3]}:
@@ -116,7 +121,7 @@ class WindowSpec:
     )
     duration: Annotated[
         int | None,
-        Parsed(_parse_duration, help=_DURATION_HELP),
+        as_duration(_DURATION_HELP, _DURATION),
         Doc("Elapsed time. A recurring window lasts at most 31 days."),
     ] = None
     days: Annotated[tuple[Annotated[int, Parsed(_parse_day)], ...], Range(least=1), Doc("Such as monday or mon.")] = ()

@@ -1,7 +1,5 @@
 """The directory of a runner's state: slots, spool, evidence and logins."""
 
-import fcntl
-import os
 import socket
 import uuid
 from collections.abc import Iterator
@@ -10,9 +8,10 @@ from pathlib import Path
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
 from sightline_core.git import query_git
 from sightline_core.outputs import shell
-from sightline_core.state_folders import create_state_folder, is_exposed_to_git, keep_out_of_git
+from sightline_core.state_folders import is_exposed_to_git, keep_out_of_git
 
 SPOOL = "spool.db"
 EVIDENCE = "evidence"
@@ -28,24 +27,11 @@ def own_state(directory: Path) -> Iterator[str]:
     Raises:
         SightlineError: it cannot be created, or another runner has it.
     """
-    try:
-        create_state_folder(directory, 0o700)
-        descriptor = os.open(directory, os.O_RDONLY)
-    except OSError as error:
-        raise SightlineError(
-            "cannot create the state directory", where=str(directory), why=error.strerror or "", help="use --state DIR"
-        ) from None
-    try:
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            fix = "give each runner its own --state; they share a schedule by --database"
-            raise SightlineError("another runner uses the state directory", where=str(directory), help=fix) from None
+    fix = "give each runner its own --state; they share a schedule by --database"
+    with lock_folder(directory, title="the state directory", help=fix):
         keep_out_of_git(directory / LOGINS)  # earlier releases did not
         # With the host's name, because a disk may be cloned.
         yield f"{socket.gethostname()}-{_read_token(directory / 'runner')}"
-    finally:
-        os.close(descriptor)
 
 
 def explain_exposure(directory: Path, *, logs_in: bool) -> str:

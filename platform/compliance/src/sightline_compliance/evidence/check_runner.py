@@ -13,6 +13,8 @@ from datetime import date, datetime
 from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
+import rfc8785
+
 from sightline_compliance.checking import AcceptedRisk, Check, NotConfiguredError, Result
 from sightline_compliance.evidence.model import CheckOutcome, Observation
 from sightline_compliance.frameworks import load_controls
@@ -20,7 +22,6 @@ from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 from sightline_core.installation import extra_of
 from sightline_core.outputs.urls import mask_logins
-from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
     from sightline_compliance.project_loader import Configuration
@@ -115,7 +116,7 @@ def _clean_result(result: object, secrets: Sequence[str]) -> Result:
     )
     facts = _clean(dict(result.facts), secrets)
     try:
-        content = canonical(facts)
+        content = rfc8785.dumps(facts)
     except ValueError as error:
         raise SightlineError("the facts of the check are not JSON", why=str(error)) from error
     if len(content) > _MAX_FACTS_BYTES:

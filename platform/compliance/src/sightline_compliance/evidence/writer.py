@@ -24,10 +24,9 @@ from sightline_compliance.evidence.model import (
 )
 from sightline_compliance.frameworks import select_controls
 from sightline_compliance.plugins import CHECK_ID
-from sightline_compliance.project.time_values import parse_age
+from sightline_compliance.project.time_values import AS_AGE
 from sightline_core.errors import SightlineError
 from sightline_core.installation import version
-from sightline_signing.canonical import MAX_SAFE_INTEGER
 from sightline_signing.files import write_file
 from sightline_signing.intoto import attest
 from sightline_signing.key_files import load_signer
@@ -39,6 +38,8 @@ if TYPE_CHECKING:
 
 
 _KMS = "awskms:///"
+_MAX_RUN = 2**53 - 1
+"""The largest integer of canonical JSON."""
 
 
 def record_run(
@@ -75,7 +76,7 @@ def define_checks(checks: Iterable[Check], spec: ComplianceSpec) -> tuple[Defini
             check.title,
             dict(check.controls),
             check.fix,
-            spec.find_settings(check.id).max_age or parse_age(check.max_age),
+            spec.find_settings(check.id).max_age or AS_AGE.parse(check.max_age),
             check.plugin,
             check.supplementary,
         )
@@ -90,7 +91,7 @@ def _describe_run(
     clock: Callable[[], datetime],
 ) -> Run:
     spec, last = configuration.spec, max(folder.list_runs(configuration.evidence), default=0)
-    if last >= MAX_SAFE_INTEGER:
+    if last >= _MAX_RUN:
         where = str(configuration.evidence / folder.name_run(last))
         raise SightlineError("the run number is too large", where=where, help="move it out of the evidence folder")
     try:

@@ -5,17 +5,9 @@ from dataclasses import field
 from typing import Annotated, Literal
 
 from sightline_compliance.project.time_values import DAY, HOUR
-from sightline_core.durations import parse_seconds
-from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.spec import Doc, Pattern, Range, as_duration, spec_class
 
-
-def _parse_duration(text: str) -> int:
-    if not (seconds := parse_seconds(text)):
-        raise ParseError("not a duration", help="write it like 4h or 90d")
-    return seconds
-
-
-Seconds = Annotated[int, Parsed(_parse_duration, help="write it like 4h or 90d")]
+Seconds = Annotated[int, as_duration("write it like 4h or 90d")]
 Place = Annotated[str, Pattern(r"[^\x00\n]+", help="write a path, relative to this file")]
 Address = Annotated[str, Pattern(r"https?://[^\s@?#]+", help="write a URL without a login, such as https://HOST")]
 

@@ -2,18 +2,9 @@
 
 from datetime import UTC, date, datetime
 
-from sightline_core.durations import parse_seconds
-from sightline_core.spec import Parsed, ParseError
+from sightline_core.spec import Parsed, ParseError, as_duration
 
 HOUR, DAY = 3600, 86_400
-
-
-def parse_age(text: str) -> int:
-    """Return the seconds of a duration such as `7d`."""
-    seconds = parse_seconds(text)
-    if seconds is None:
-        raise ParseError("not a duration", help="write it like 12h or 90d")
-    return seconds
 
 
 def parse_time(text: str) -> datetime:
@@ -32,5 +23,5 @@ def _parse_day(text: str) -> date:
         raise ParseError("not a date", help="write it like 2027-03-01") from None
 
 
-AS_AGE = Parsed(parse_age, help="write it like 12h or 90d")
+AS_AGE = as_duration("write it like 12h or 90d")
 AS_DAY = Parsed(_parse_day, help="write it like 2027-03-01")

@@ -2,13 +2,9 @@
 
 import base64
 import json
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
-
-import jinja2
-from markupsafe import Markup
 
 from sightline_compliance.assessment.model import (
     ADVERSE,
@@ -21,6 +17,7 @@ from sightline_compliance.assessment.model import (
     spell,
 )
 from sightline_core.durations import format_duration
+from sightline_core.outputs.html_pages import create_environment
 from sightline_core.outputs.log import lines
 from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.quantities import count_of
@@ -59,18 +56,9 @@ class Practice:
 
 def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
     """Return the report. It contains the signed files that it relies on."""
-    environment = jinja2.Environment(
-        loader=jinja2.PackageLoader("sightline_compliance.reports"),
-        autoescape=True,
-        undefined=jinja2.StrictUndefined,
-        trim_blocks=True,
-        lstrip_blocks=True,
-        # Characters that reverse or hide text would let a log or a file name mislead the reader.
-        finalize=lambda value: lines(value) if type(value) is str else value,
-    )
+    environment = create_environment("sightline_compliance.reports", clean=lines)
     environment.filters |= {
         "spell": spell,
-        "prose": _mark_code,
         "adverse_first": lambda evidence: sorted(evidence, key=lambda item: item.state not in ADVERSE),
         "count_of": count_of,
         "duration": format_duration,
@@ -101,9 +89,3 @@ def list_practices(assessment: Assessment) -> Iterator[Practice]:
             tuple(verdict for verdict in own if verdict.control.number.split("-")[-2] == level) for level in "123"
         )
         yield Practice(group, title, tuple(levels))
-
-
-def _mark_code(text: str) -> Markup:
-    """Return a text as HTML, in which what is between backticks is code."""
-    parts = enumerate(re.split("`([^`]+)`", lines(text)))
-    return Markup().join(Markup("<code>{}</code>").format(part) if index % 2 else part for index, part in parts)

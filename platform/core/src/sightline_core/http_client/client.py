@@ -1,4 +1,8 @@
-"""The HTTP client for everything except Datadog's API, which has its own client."""
+"""The HTTP client for everything except Datadog's API, which has its own client.
+
+urllib3's own retries and redirects are off. They read the response that they discard without a limit of size or time,
+do not repeat a request whose body breaks off later, and send a redirected request by the first host's proxy.
+"""
 
 import os
 import threading

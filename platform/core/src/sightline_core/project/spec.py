@@ -4,8 +4,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Literal
 
-from sightline_core.durations import parse_seconds
-from sightline_core.spec import Doc, Named, Parsed, ParseError, Pattern, Range, Scalar, spec_class
+from sightline_core.spec import Doc, Named, Pattern, Range, Scalar, as_duration, spec_class
 
 VERSION = "sightline/project/v1"
 NAME = r"[A-Za-z0-9_.-]+"
@@ -19,17 +18,10 @@ _ADDRESS = rf"(?:{'|'.join(KINDS)})\.\S+"
 _ADDRESS_HELP = f"use KIND.KEY, such as slo.billing-availability; the kinds are {', '.join(KINDS)}"
 
 
-def _parse_duration(text: str) -> int:
-    seconds = parse_seconds(text)
-    if seconds is None:
-        raise ParseError("not a duration", help="use one such as 10m")
-    return seconds
-
-
 Name = Annotated[str, Pattern(NAME, help=NAME_HELP)]
 Location = Annotated[str, Pattern(r"[^\\\x00]+", help="use a path relative to this file, with / between folders")]
 Locations = Location | tuple[Location, ...]
-Seconds = Annotated[int, Parsed(_parse_duration, help="use a duration such as 10m")]
+Seconds = Annotated[int, as_duration("use a duration such as 10m")]
 NameSuffix = Annotated[
     str | None, Doc("Added to the names of SLOs and their alerts. Default: the environment, if there are several.")
 ]

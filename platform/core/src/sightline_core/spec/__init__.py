@@ -10,6 +10,7 @@
 `json_schema` returns the JSON Schema of a class, for completion in editors.
 """
 
+from sightline_core.spec.duration_fields import as_duration
 from sightline_core.spec.markers import Codes, Doc, Each, Named, Parsed, ParseError, Pattern, Range, Scalar, spec_class
 from sightline_core.spec.reader import Spec, field_names, json_schema, read_spec, read_spec_text
 
@@ -24,6 +25,7 @@ __all__ = [
     "Range",
     "Scalar",
     "Spec",
+    "as_duration",
     "field_names",
     "json_schema",
     "read_spec",

@@ -3,8 +3,9 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from sightline_demo import memory_usage, orphan_cleanup
+from sightline_demo import memory_usage
 from sightline_demo.step_result import Check, StepResult
+from sightline_demo.supervisor import find_run_processes
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
@@ -20,7 +21,7 @@ def measure_memory(context: RunContext, own_pid: int) -> list[memory_usage.Row]:
     # The demo comes last, because all others descend from it.
     rows = memory_usage.table(
         {**roots, "guardian": context.supervisor.guardian_pid},
-        orphan_cleanup.find_run_processes(context.supervisor.run_id),
+        find_run_processes(context.supervisor.run_id),
     )
     return [*rows, *memory_usage.measure_process("demo", own_pid)]
 

@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.orphan_cleanup import signal_groups
 from sightline_demo import stack
 from sightline_demo.context import RunContext
 from sightline_demo.interrupt import DemoInterruptedError
-from sightline_demo.orphan_cleanup import signal_groups
 
 if TYPE_CHECKING:
     from sightline_demo.ports import Ports

@@ -1,6 +1,5 @@
 """Finds the mistakes in specs that only the list of components, or Argo CD, would show."""
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from zoneinfo import available_timezones
@@ -16,6 +15,7 @@ from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.validation import apply_rules
 from sightline_eks.model.versions import INVALID
 from sightline_eks.validation import own_addons
+from sightline_kube import cron
 
 TAKEN_NAME = Code(
     "EKS030",
@@ -55,13 +55,6 @@ PUBLIC_PRINCIPAL = Code(
     "`argocd.networks` is private, but most clouds give a load balancer a public address unless an annotation says "
     "otherwise. The agents would not reach it.",
     fix="Put your cloud's annotation for an internal load balancer into `argocd.service_annotations`.",
-)
-_FIELDS = (
-    ("minute", range(60), ""),
-    ("hour", range(24), ""),
-    ("day", range(1, 32), ""),
-    ("month", range(1, 13), "jan feb mar apr may jun jul aug sep oct nov dec"),
-    ("weekday", range(7), "sun mon tue wed thu fri sat"),
 )
 
 
@@ -166,23 +159,11 @@ def _check_windows(env: Environment) -> Iterator[Diagnostic]:
         schedule, duration, zone = (
             env.document.span_of(("sync_windows", index, key)) for key in ("schedule", "duration", "time_zone")
         )
-        for text, (name, numbers, words) in zip(window.schedule.split(), _FIELDS, strict=True):
-            if not all(_is_range(part, numbers, words.split()) for part in text.lower().split(",")):
-                fix = f"use {numbers[0]} to {numbers[-1]}, a range, a list or *"
-                yield Diagnostic.error(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, fix)
+        for name, text in cron.find_invalid_fields(window.schedule).items():
+            yield Diagnostic.error(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, cron.advise(name))
         if not window.duration.strip("0hm"):
             yield Diagnostic.error(INVALID_WINDOW, "the window has no length", duration, "write 8h or 30m")
         # A system may have no table of zones.
         if window.time_zone != "UTC" and (zones := available_timezones()) and window.time_zone not in zones:
             fix = suggestion(window.time_zone, sorted(zones), "write a zone such as Europe/Berlin")
             yield Diagnostic.error(INVALID_WINDOW, f"unknown time zone `{window.time_zone}`", zone, fix)
-
-
-def _is_range(text: str, numbers: range, words: list[str]) -> bool:
-    match = re.fullmatch(r"(?:\*|(\w+)(?:-(\w+))?)(?:/0*[1-9][0-9]{0,3})?", text)
-    if match is None:
-        return False
-    known = {form: number for number in numbers for form in (str(number), f"{number:02}")}
-    known |= zip(words, numbers, strict=False)
-    ends = [known.get(end, -1) for end in match.groups() if end]
-    return -1 not in ends and ends == sorted(ends)

@@ -43,7 +43,10 @@ def check(texts: Mapping[str, str], targets: LinkTargets) -> list[Diagnostic]:
         findings += links.check(read, targets)
         for block in read.blocks:
             if not block.language:
-                message, hint = "this block has no language", "add it after the fence: console, yaml or text"
+                message, hint = (
+                    "this block has no language",
+                    "begin it with a fence and a language: console, yaml or text",
+                )
                 findings.append(Diagnostic.warning(NO_LANGUAGE, message, block.span, hint))
             findings += check_script(block)
     return ordered(findings)

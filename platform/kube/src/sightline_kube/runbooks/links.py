@@ -16,7 +16,7 @@ from sightline_kube.runbooks.markdown import Page, read_page
 BROKEN_LINK = Code(
     "RUN005",
     "broken link",
-    "The link leads to a file or a heading that does not exist.",
+    "The link leads to a file or a heading that does not exist, or its reference has no definition.",
     fix="Fix the link. Anchors are in lower case, with hyphens for spaces.",
 )
 _EXTERNAL_SCHEMES = ("http://", "https://", "mailto:")
@@ -56,6 +56,9 @@ class Folder:
 def check(read: Page, targets: LinkTargets) -> Iterator[Diagnostic]:
     """Yield a finding for each broken link. Links to web sites are not checked."""
     own = frozenset(heading.anchor for heading in read.headings)
+    for link in read.undefined:
+        fix = f"add a line `[{link.target}]: FILE`, or write the target in parentheses"
+        yield Diagnostic.error(BROKEN_LINK, f"the reference [{link.target}] has no definition", link.span, fix)
     for link in read.links:
         if link.target.startswith(_EXTERNAL_SCHEMES):
             continue

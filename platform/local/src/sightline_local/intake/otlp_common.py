@@ -100,7 +100,8 @@ def check_shared_text(groups: Iterable[tuple[Message, Message, int]]) -> None:
 
 def _base64(text: str) -> str:
     try:
-        return base64.b64encode(binascii.unhexlify(text)).decode()
+        # Protobuf decodes with the alphabet for URLs.
+        return base64.urlsafe_b64encode(binascii.unhexlify(text)).decode()
     except ValueError as error:
         raise IntakeError(400, f"invalid ID `{text[:40]}`: expected hexadecimal digits") from error
 

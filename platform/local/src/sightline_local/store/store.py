@@ -4,6 +4,7 @@ import contextlib
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -11,13 +12,13 @@ from typing import Any
 import duckdb
 
 from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
 from sightline_core.state_folders import create_state_folder
 from sightline_local.store import maintenance, schema
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.hidden_levels import HiddenLevels
 from sightline_local.store.journey_evidence import Evidence
-from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metric_buffer import MetricBuffer
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.metric_writer import SliceWriter
@@ -50,7 +51,7 @@ class Store:
     """
 
     def __init__(
-        self, directory: Path, lock: DirectoryLock, connection: Any, clock: Callable[[], float], retention: Retention
+        self, directory: Path, lock: ExitStack, connection: Any, clock: Callable[[], float], retention: Retention
     ) -> None:
         self.directory = directory
         self.clock = clock
@@ -114,9 +115,11 @@ class Store:
         Raises:
             SightlineError: another process uses the directory, or the database cannot be opened.
         """
+        lock = ExitStack()
         try:
             create_state_folder(directory)
-            lock = DirectoryLock(directory)
+            fix = "stop that process, or use another directory with --data"
+            lock.enter_context(lock_folder(directory, title="the data directory", help=fix, file="lock"))
         except OSError as error:
             raise SightlineError(
                 "cannot use the data directory",
@@ -125,7 +128,7 @@ class Store:
                 help="use another directory with --data",
             ) from error
         with contextlib.ExitStack() as undo:
-            undo.callback(lock.release)
+            undo.callback(lock.close)
             try:
                 connection = duckdb.connect(
                     str(directory / _FILE),
@@ -250,7 +253,7 @@ class Store:
         self._maintenance.join(5)
         self._writer.close()
         self._connection.close()
-        self._lock.release()
+        self._lock.close()
 
     def _run_maintenance(self) -> None:
         while not self._closed.wait(maintenance.PERIOD_S):

@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from sightline_core.outputs.times import format_timestamp
 from sightline_core.typed_values import pick_list, pick_text
+from sightline_datadog.answers import DEPENDENCIES_PATH
 from sightline_datadog.documents import Kind
 from sightline_datadog.series import QUERY_PATH
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -39,7 +40,7 @@ def list_probes(env: str, now: int) -> list[Probe]:
         Probe(QUERY_PATH, "timeseries_query", _ALL, {"query": "avg:system.cpu.user{*}", "from": start, "to": now}),
         Probe("/api/v1/metrics", "metrics_read", _INVESTIGATE, {"from": start}),
         Probe("/api/v2/apm/services", "apm_read", _INVESTIGATE, {"filter[env]": "*"}),
-        Probe("/api/v1/service_dependencies", "apm_read", _INVESTIGATE, {"env": env, "start": start, "end": now}),
+        Probe(DEPENDENCIES_PATH, "apm_read", _INVESTIGATE, {"env": env, "start": start, "end": now}),
         Probe("/api/v2/spans/events/search", "apm_read", _INVESTIGATE, body=spans),
         Probe("/api/v2/logs/events/search", "logs_read_data", _INVESTIGATE, body=search),
         Probe("/api/v2/events/search", "events_read", _INVESTIGATE, body=search),

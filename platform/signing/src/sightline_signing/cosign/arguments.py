@@ -7,11 +7,12 @@ from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import rfc8785
+
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import require_encryption
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs.times import format_timestamp
-from sightline_signing.canonical import canonical
 from sightline_signing.intoto import STATEMENT
 from sightline_signing.policy.model import KeySigner, Trust, TrustedSigner
 
@@ -92,12 +93,12 @@ def _annotate(artifact: Artifact, now: datetime) -> list[str]:
 
 
 def _write_statement(artifact: Artifact, predicate: Predicate, now: datetime) -> bytes:
-    subject = {
+    subject: dict[str, Any] = {
         "name": artifact.name,
         "digest": {"sha256": artifact.digest.removeprefix("sha256:")},
         "annotations": {_SIGNED_AT: format_timestamp(now)},
     }
-    return canonical(
+    return rfc8785.dumps(
         {"_type": STATEMENT, "subject": [subject], "predicateType": predicate.type, "predicate": predicate.content}
     )
 

@@ -5,9 +5,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import rfc8785
+
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_signing.canonical import canonical
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.dsse import VerificationError, strict_json
@@ -106,7 +107,7 @@ def read_predicate(file: Path, kind: str) -> Predicate:
     text, where = read_text(file, help="check the path given to --predicate"), str(file)
     try:
         content = strict_json(text.encode(), where)
-        canonical(content)
+        rfc8785.dumps(content)
     except VerificationError as error:
         raise SightlineError("invalid predicate", where=where, why=error.why, help="use a JSON object") from None
     except (ValueError, RecursionError) as error:

@@ -6,8 +6,7 @@ from dataclasses import field
 from datetime import UTC, datetime
 from typing import Annotated, Literal
 
-from sightline_core.durations import parse_seconds
-from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, as_duration, spec_class
 from sightline_signing.policy.patterns import parse_repositories
 from sightline_signing.predicates import parse_predicate_type
 
@@ -20,13 +19,6 @@ def _parse_cidr(text: str) -> str:
         return str(ipaddress.IPv4Network(text))
     except ValueError:
         raise ParseError("not an IPv4 network", help="write its first address and a prefix: 10.0.0.0/24") from None
-
-
-def _parse_age(text: str) -> int:
-    seconds = parse_seconds(text)
-    if seconds is None:
-        raise ParseError("not a duration", help="write it like 12h or 90d")
-    return seconds
 
 
 def _parse_time(text: str) -> datetime:
@@ -42,7 +34,7 @@ Name = Annotated[
 ]
 Issuer = Annotated[str, Pattern(r"https?://[^\s*]+", help="write the issuer's URL as in its tokens, without wildcards")]
 Word = Annotated[str, Pattern(r"[!-~]+", help="use ASCII without spaces")]
-Age = Annotated[int | None, Parsed(_parse_age, help="write it like 12h or 90d")]
+Age = Annotated[int | None, as_duration("write it like 12h or 90d")]
 Time = Annotated[datetime | None, Parsed(_parse_time)]
 Repositories = Annotated[str, Parsed(parse_repositories)]
 Cidrs = Annotated[tuple[Annotated[str, Parsed(_parse_cidr)], ...], Range(least=1)]

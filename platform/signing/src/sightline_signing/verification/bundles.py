@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from sightline_core.base64_alphabets import to_standard_alphabet
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.quantities import format_size
 from sightline_core.typed_values import pick, pick_list
@@ -132,7 +133,7 @@ def decode(text: str, max_length: int = _MAX_FIELD_LENGTH) -> bytes:
     if len(text) > max_length:
         raise _unreadable(f"a field has more than {format_size(max_length)}")
     text = text.replace("\n", "").replace("\r", "")
-    return base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
+    return base64.b64decode(to_standard_alphabet(text) + "=" * (-len(text) % 4), validate=True)
 
 
 def decode_pem(text: str) -> bytes:

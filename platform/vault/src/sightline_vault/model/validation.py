@@ -10,6 +10,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.durations import GO, VAULT, parse_seconds
 from sightline_core.http_client import is_http_url
 from sightline_core.quantities import count_of
+from sightline_kube import cron
 from sightline_kube.flows.networks import network as parse_network
 from sightline_vault.model.derived_names import AUDIT_FOLDER, Naming
 from sightline_vault.model.destinations import parse_socket
@@ -302,5 +303,16 @@ def _snapshots(spec: VaultClusterSpec) -> Iterator[Problem]:
         text = f"snapshots are locked for {snapshots.lock_days} days, but kept for {snapshots.keep_days}"
         yield Problem(("snapshots", "keep_days"), text, "use a retention longer than the lock")
     for name in ("schedule", "drill_schedule"):
-        if len(getattr(snapshots, name).split()) != 5:
-            yield Problem(("snapshots", name), f"invalid cron schedule `{getattr(snapshots, name)}`", "use five fields")
+        if fix := _advise_on_schedule(getattr(snapshots, name)):
+            yield Problem(("snapshots", name), f"invalid cron schedule `{getattr(snapshots, name)}`", fix)
+
+
+def _advise_on_schedule(schedule: str) -> str | None:
+    """Return how to mend a schedule that Kubernetes would refuse or never run; None if it is valid."""
+    if len(schedule.split()) != len(cron.FIELDS):
+        return "use five fields"
+    for name in cron.find_invalid_fields(schedule):
+        return f"for the {name}, {cron.advise(name)}"
+    if cron.find_longest_gap(schedule) is None:
+        return "use a day that the month has"
+    return None

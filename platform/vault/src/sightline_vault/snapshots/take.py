@@ -16,11 +16,12 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import BinaryIO
+from typing import Any, BinaryIO
+
+import rfc8785
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
-from sightline_signing.canonical import canonical
 from sightline_vault.snapshots.cluster_api import (
     InterruptedStreamError,
     ServerStatus,
@@ -146,9 +147,9 @@ def _write_canary(job: Job) -> Canary | None:
     return Canary(job.canary, hash_canary(value))
 
 
-def hash_canary(value: Mapping[str, object]) -> str:
+def hash_canary(value: Mapping[str, Any]) -> str:
     """Return the digest of a canary's value for the manifest."""
-    return hashlib.sha256(canonical(dict(value))).hexdigest()
+    return hashlib.sha256(rfc8785.dumps(dict(value))).hexdigest()
 
 
 def open_unnamed_file(folder: Path) -> BinaryIO:

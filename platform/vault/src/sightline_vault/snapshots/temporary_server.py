@@ -5,19 +5,17 @@ its pod may only connect to S3, KMS and DNS (`sightline_vault.network`): a resto
 would delete credentials in real databases.
 """
 
-import ctypes
 import datetime as dt
 import ipaddress
 import os
 import re
 import shutil
-import signal
 import socket
 import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import BinaryIO
@@ -29,6 +27,7 @@ from cryptography.x509.oid import NameOID
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
+from sightline_core.guardian import Guardian
 from sightline_core.http_client import ONCE
 from sightline_core.programs import require_program, run_program
 from sightline_vault.client import Connection, Secret, VaultClient
@@ -43,8 +42,6 @@ PAUSE_S = 0.1
 _LOG_LINES = 12
 _PREFIX = "drill-"
 _RELEASE = re.compile(r"(Vault|OpenBao) v(\d+\.\d+\.\d+)")
-_PR_SET_PDEATHSIG = 1
-"""prctl(2)"""
 _PASSED = ("AWS_", "PATH", "TZ", "SSL_CERT_")
 """Prefixes of the environment variables that the server gets, for its access to KMS."""
 
@@ -152,7 +149,7 @@ def run_temporary_server(
 
 def _start(command: list[str], env: Mapping[str, str], log: Path, cleanup: ExitStack) -> subprocess.Popen[bytes]:
     """Start a process in the folder of its log. It ends with `cleanup`, or when this process is killed."""
-    has_prctl = hasattr(ctypes.CDLL(None), "prctl")
+    guardian = cleanup.enter_context(closing(Guardian()))
     with log.open("wb") as out:
         process = subprocess.Popen(  # noqa: S603 - the program that the caller names
             command,
@@ -161,16 +158,11 @@ def _start(command: list[str], env: Mapping[str, str], log: Path, cleanup: ExitS
             stdin=subprocess.DEVNULL,
             stdout=out,
             stderr=subprocess.STDOUT,
-            preexec_fn=_end_with_parent if has_prctl else None,  # noqa: PLW1509 - one system call, and no lock is taken
+            start_new_session=True,
         )
+    guardian.guard(process.pid)
     cleanup.enter_context(process)
     cleanup.callback(process.kill)
-    if not has_prctl:
-        # Only Linux has it. Elsewhere a shell reads a pipe, which is closed however this process ends.
-        script = ["/bin/sh", "-c", f"read line; kill -9 {process.pid}"]
-        watcher = subprocess.Popen(script, stdin=subprocess.PIPE, start_new_session=True)  # noqa: S603 - a fixed script
-        cleanup.enter_context(watcher)
-        cleanup.callback(watcher.kill)
     return process
 
 
@@ -231,11 +223,6 @@ def _places(place: Path, api: int, cluster: int, pair: tuple[Path, Path], enviro
     # Vault does not read the variables that boto3 uses for another endpoint.
     endpoint = environ.get("AWS_ENDPOINT_URL_KMS") or environ.get("AWS_ENDPOINT_URL", "")
     return Places((own,), registered=False, seal_endpoint=endpoint)
-
-
-def _end_with_parent() -> None:
-    """Make the kernel kill the server if the drill is killed."""
-    ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
 def _delete_leftovers(folder: Path) -> None:

@@ -4,37 +4,35 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
-from sightline_core.durations import parse_seconds
-from sightline_core.spec import Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.durations import SPEC, Form
+from sightline_core.spec import Parsed, ParseError, Pattern, Range, as_duration, spec_class
 from sightline_slo.specs import codes
 
 API = "openslo/v1"
 OPERATORS = {"lt": "<", "lte": "<=", "gt": ">", "gte": ">="}
 
 
-def _parse_duration(text: str) -> int:
-    seconds = parse_seconds(text)
-    # Months, quarters and years have no fixed length.
-    if seconds is None or text.endswith("s"):
-        raise ParseError(f"`{text}` is not a duration in minutes, hours, days or weeks")
-    return seconds
+# Months, quarters and years have no fixed length.
+_AS_DURATION = as_duration(
+    "use minutes, hours, days or weeks, such as 30d", Form("mhdw", SPEC.number), code=codes.BAD_DURATION
+)
 
 
 def _parse_delay(text: str) -> int:
-    return 0 if text in {"0m", "0h", "0d", "0w"} else _parse_duration(text)
+    return 0 if text in {"0m", "0h", "0d", "0w"} else int(_AS_DURATION.parse(text))
 
 
 def _parse_slice(text: str) -> int:
     """Read a duration, or a number of minutes."""
     if not text.replace(".", "", 1).isdigit():
-        return _parse_duration(text)
+        return int(_AS_DURATION.parse(text))
     seconds = round(float(text) * 60)
     if not seconds:
         raise ParseError("a slice must be longer than 0 minutes")
     return seconds
 
 
-Duration = Annotated[int, Parsed(_parse_duration, codes.BAD_DURATION, "use a duration such as 30d")]
+Duration = Annotated[int, _AS_DURATION]
 Slice = Annotated[int, Parsed(_parse_slice, codes.BAD_DURATION, "use a duration such as 5m", str)]
 Name = Annotated[
     str,

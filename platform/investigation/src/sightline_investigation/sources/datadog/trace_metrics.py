@@ -7,12 +7,10 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 import numpy as np
 
-from sightline_datadog.answers import parse_metric_names
-from sightline_datadog.names import normalize_service
+from sightline_datadog.answers import DEPENDENCIES_PATH, parse_calls, parse_metric_names
 from sightline_datadog.series import QUERY_PATH, Data, split_batches
 from sightline_investigation.metrics.series import (
     ENTRIES,
@@ -37,7 +35,7 @@ from sightline_slo.telemetry.traces import OUTGOING_KINDS
 
 _NAMES = Endpoint("/api/v1/metrics", "uncommon operations", "metrics_read", needed=True)
 _QUERY = Endpoint(QUERY_PATH, "trace metrics", "timeseries_query", needed=True)
-_DEPENDENCIES = Endpoint("/api/v1/service_dependencies", "calls between services", "apm_read")
+_DEPENDENCIES = Endpoint(DEPENDENCIES_PATH, "calls between services", "apm_read")
 _MAX_OPERATIONS = 400  # 14 requests, of an allowance that the whole organisation shares
 MAX_LISTED = 25
 """The services in the filter of a query."""
@@ -98,13 +96,8 @@ class Reader:
 
     def read_overview(self) -> Metrics:
         """Return the requests of all services, and who calls whom."""
-
-        def parse(body: Any) -> frozenset[tuple[str, str]]:
-            calls = ((caller, callee) for caller, entry in body.items() for callee in entry["calls"] or ())
-            return frozenset((normalize_service(one), normalize_service(other)) for one, other in calls if one != other)
-
         times = {"start": self.grid.start // 1000, "end": self.grid.time_at(self.grid.size) // 1000}
-        calls = self.api.read(_DEPENDENCIES, parse, {"env": self.env, **times})
+        calls = self.api.read(_DEPENDENCIES, parse_calls, {"env": self.env, **times})
         if not calls and len(self.roles) > 1:
             self.api.report(_DEPENDENCIES.signal, "none are known, so a service may be named that only suffers")
         series = tuple(self._read([(self.roles, ENTRIES, "")], {}))

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_kube import cron
 from sightline_vault.lint.lint_input import Accepted, LintInput
 from sightline_vault.model.derived_names import Naming
 
@@ -77,9 +78,6 @@ def check_schedules(inputs: LintInput) -> Iterator[Finding]:
             )
 
 
-_MINUTES_PER_DAY = 24 * 60
-
-
 @rule(
     "VLT150",
     "snapshots too rare",
@@ -90,39 +88,11 @@ def check_recovery_point(inputs: LintInput) -> Iterator[Finding]:
     """Compare the longest time between two snapshots with the recovery point objective."""
     for model in inputs.models:
         snapshots = model.spec.snapshots
-        gap = _longest_gap(snapshots.schedule)
-        if gap > snapshots.recovery_point_minutes:
+        gap = cron.find_longest_gap(snapshots.schedule)
+        if gap is not None and gap > snapshots.recovery_point_minutes:
             span = model.document.span_of(("snapshots", "schedule"))
             text = (
                 f"up to {gap} minutes between snapshots, but the recovery point "
                 f"objective is {snapshots.recovery_point_minutes}"
             )
             yield Finding(text, span, help="use a shorter schedule, such as */15 * * * *")
-
-
-def _longest_gap(schedule: str) -> int:
-    """Return the longest time between two runs of a cron schedule in minutes; a week if it is not daily."""
-    minutes, hours, *days = schedule.replace("?", "*").split()
-    if any(day != "*" for day in days):
-        return 7 * _MINUTES_PER_DAY
-    starts = [
-        hour * 60 + minute for hour in _expand_cron_field(hours, 24) for minute in _expand_cron_field(minutes, 60)
-    ]
-    if not starts:
-        return 7 * _MINUTES_PER_DAY
-    return max(
-        after - before for before, after in zip(starts, [*starts[1:], starts[0] + _MINUTES_PER_DAY], strict=True)
-    )
-
-
-def _expand_cron_field(field: str, count: int) -> list[int]:
-    times: set[int] = set()
-    for part in field.split(","):
-        span, _, step = part.partition("/")
-        first, _, last = span.partition("-")
-        if not all(number.isdigit() for number in (first, last or "0", step or "1") if number != "*"):
-            return []
-        low = 0 if first == "*" else int(first)
-        high = int(last) if last else count - 1 if first == "*" or step else low
-        times |= set(range(low, min(high, count - 1) + 1, max(int(step or 1), 1)))
-    return sorted(times)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
+from sightline_kube import cron
 from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.observability.audit.shipper import BEHIND, DENIED, RAW, USED
 from sightline_vault.observability.metric_map import (
@@ -156,8 +157,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]
         "drill-failed",
         page=True,
     )
-    _, _, day, _, weekday = (field in {"*", "?"} for field in spec.snapshots.drill_schedule.split())
-    period, period_text = ("2d", "2 days") if day and weekday else ("8d", "8 days") if day else ("1mo", "a month")
+    period, period_text = _choose_drill_period(spec.snapshots.drill_schedule)
     yield RunbookMonitor(
         "drill-missing",
         "no successful restore drill",
@@ -172,3 +172,13 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]
         f"The last restore drill took {{{{value}}}} s, but the objective is {spec.snapshots.recovery_time_s}.",
         "drill-failed",
     )
+
+
+def _choose_drill_period(schedule: str) -> tuple[str, str]:
+    """Return a monitor's window that holds at least one drill, for the query and in words."""
+    days = (cron.find_longest_gap(schedule) or 0) / cron.MINUTES_PER_DAY
+    if days <= 1:
+        return "2d", "2 days"
+    if days <= 7:
+        return "8d", "8 days"
+    return "1mo", "a month"

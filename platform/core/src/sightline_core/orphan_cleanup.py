@@ -1,9 +1,9 @@
-"""A separate process that ends the demo's processes if the demo is killed.
+"""The program of a `Guardian`, which ends the children of a process if that is killed.
 
-It reads process groups from its standard input (`+1234` started, `-1234` ended). `bye` means that the demo has cleaned
-up itself; the end of the input without it means that the demo was killed.
+It reads process groups from its standard input (`+1234` started, `-1234` ended). `bye` means that its parent has
+cleaned up itself; the end of the input without it means that the parent was killed.
 
-Runs as a script (`python -I -S orphan_cleanup.py RUN_ID`) with the standard library only, to start fast and need
+Runs as a script (`python -I -S orphan_cleanup.py [MARK]`) with the standard library only, to start fast and need
 little memory.
 """
 
@@ -14,12 +14,11 @@ import time
 from pathlib import Path
 
 GRACE_S = 3.0
-MARK = b"SIGHTLINE_DEMO_RUN="
 
 
-def find_run_processes(run_id: str, proc: Path = Path("/proc")) -> list[int]:
-    """Return the running processes that have the run's ID in their environment (Linux only)."""
-    wanted = MARK + run_id.encode()
+def find_marked_processes(mark: str, proc: Path = Path("/proc")) -> list[int]:
+    """Return the running processes that have `NAME=value` in their environment (Linux only)."""
+    wanted = mark.encode()
     pids = []
     for entry in proc.glob("[0-9]*"):
         try:
@@ -42,15 +41,15 @@ def signal_groups(groups: set[int], number: int) -> set[int]:
     return alive
 
 
-def end(groups: set[int], run_id: str) -> None:
-    """End all groups by SIGTERM, then SIGKILL, and kill left-over processes of the run."""
+def end(groups: set[int], marks: list[str]) -> None:
+    """End all groups by SIGTERM, then SIGKILL, and kill the left-over processes that have a mark."""
     alive = signal_groups(groups, signal.SIGTERM)
     deadline = time.monotonic() + GRACE_S
     while alive and time.monotonic() < deadline:
         time.sleep(0.05)
         alive = signal_groups(alive, 0)
     signal_groups(alive, signal.SIGKILL)
-    for pid in find_run_processes(run_id):
+    for pid in [pid for mark in marks for pid in find_marked_processes(mark)]:
         try:
             os.kill(pid, signal.SIGKILL)
         except ProcessLookupError, PermissionError:
@@ -58,7 +57,7 @@ def end(groups: set[int], run_id: str) -> None:
 
 
 def main() -> None:
-    """Read standard input to its end, then end the groups unless the demo has done so."""
+    """Read standard input to its end, then end the groups unless the parent has done so."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.SIG_IGN)
     groups: set[int] = set()
@@ -70,7 +69,7 @@ def main() -> None:
             groups.add(int(word[1:]))
         elif word.startswith("-"):
             groups.discard(int(word[1:]))
-    end(groups, sys.argv[1])
+    end(groups, sys.argv[1:])
 
 
 if __name__ == "__main__":
