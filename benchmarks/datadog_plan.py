@@ -28,7 +28,7 @@ from sightline_core.plan.diff import FieldChange
 from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.planner import build_plan
-from sightline_datadog.push_request import PushRequest
+from sightline_datadog.push_request import PushDocuments, PushRequest
 from sightline_datadog.session import open_session
 from sightline_datadog.settings import Target
 from sightline_datadog.sync.apply import apply
@@ -216,7 +216,9 @@ def main() -> int:
         try:
             address = f"http://127.0.0.1:{backend.api}"
             os.environ["DD_HOST"] = address
-            request = PushRequest(wanted, tuple(dict.fromkeys(each.kind for each in wanted)), PROJECT, {})
+            request = PushRequest(
+                PushDocuments(wanted, tuple(dict.fromkeys(each.kind for each in wanted)), PROJECT, {})
+            )
             transport = ClientTransport(Target(address, "local", "local"))
             outcomes = apply(plan(wanted, [], project=PROJECT, kinds=request.kinds), transport)
             assert not any(outcome.error for outcome in outcomes), [each.error for each in outcomes if each.error][:3]

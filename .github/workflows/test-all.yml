@@ -58,7 +58,7 @@ jobs:
           - demo drills
           - e2e installed
           - eks
-          - project slo
+          - audit project slo
           - signing
           - synthetics testing
           - vault

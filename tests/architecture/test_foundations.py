@@ -95,7 +95,7 @@ FOUNDATIONS = {
         {
             "sightline_datadog.evaluate.scopes",
             "sightline_local.api.downtimes_v2",  # stores a scope in the form of API v1
-            "sightline_project.health.mutes",  # recognises the parts of that form in `silenced`
+            "sightline_audit.health.mutes",  # recognises the parts of that form in `silenced`
         },
     ),
     "identify and match_objects": (

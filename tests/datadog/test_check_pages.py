@@ -13,7 +13,7 @@ from sightline_datadog.document_files import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.external_documents import NOT_CHECKED
 from sightline_datadog.planner import build_plan
-from sightline_datadog.push_request import PushRequest
+from sightline_datadog.push_request import PushDocuments, PushRequest
 from sightline_datadog.query_check import METRIC, GivenQuery, check_query
 from sightline_datadog.session import Session
 from sightline_datadog.settings import LOCAL, Target
@@ -80,7 +80,7 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
         return list(refresh(saved.plan, read_remote(remote, documents_of(saved.plan), (Kind.SLO,))).problems)
     documents = read([folder])[0]
     kinds = tuple(dict.fromkeys(document.kind for document in documents))
-    request = PushRequest(documents, kinds, "shop", {}, others=(Kind.MONITOR,))
+    request = PushRequest(PushDocuments(documents, kinds, "shop", {}, others=(Kind.MONITOR,)))
     session = Session(Target(LOCAL, "", ""), remote, Cache(None), lambda _line: None)
     return list(build_plan(request, session).problems)
 

@@ -13,12 +13,13 @@ from sightline_core.errors import SightlineError
 from sightline_datadog import session
 from sightline_datadog.documents import Kind
 from sightline_datadog.push import run_push
-from sightline_datadog.push_request import PushRequest
+from sightline_datadog.push_request import PushDocuments, PushOutput, PushRequest, PushSafety
 from tests.datadog.remote import Remote
 from tests.datadog.test_reports import PROBLEM
 from tests.datadog.test_sync import monitor, slo
 
-REQUEST = PushRequest([slo(), monitor()], (Kind.SLO, Kind.MONITOR), "shop", {})
+YES = PushSafety(yes=True)
+REQUEST = PushRequest(PushDocuments([slo(), monitor()], (Kind.SLO, Kind.MONITOR), "shop", {}))
 
 
 @pytest.fixture
@@ -43,13 +44,15 @@ def test_without_a_terminal_yes_is_required(remote: Remote) -> None:
     with pytest.raises(SightlineError, match="cannot ask for confirmation"):
         run_push(REQUEST, Console.detect())
     assert remote.writes == 0
-    assert run_push(replace(REQUEST, yes=True), Console.detect()) == 0
+    assert run_push(replace(REQUEST, safety=YES), Console.detect()) == 0
     assert remote.writes == 2
 
 
 def test_a_push_that_skips_a_document_with_errors_fails(remote):
     """The other documents are pushed, and the exit code shows that one is missing."""
-    request = replace(REQUEST, findings=[PROBLEM], scope=lambda part, found, compare: compare(part, found), yes=True)
+    request = PushRequest(
+        replace(REQUEST.desired, findings=[PROBLEM], scope=lambda part, found, compare: compare(part, found)), YES
+    )
     assert run_push(request, Console.detect()) == 1
     assert remote.writes == 2
 
@@ -106,7 +109,7 @@ def test_the_user_sees_the_plan_once(
 def test_json_of_a_push_that_failed_halfway(remote: Remote, capsys: pytest.CaptureFixture[str]) -> None:
     """It has the changes that were made, and the error."""
     remote.cut = lambda number: "before" if number == 2 else ""
-    assert run_push(replace(REQUEST, yes=True, json=True), Console.detect()) == 2
+    assert run_push(replace(REQUEST, safety=YES, output=PushOutput(json=True)), Console.detect()) == 2
     captured = capsys.readouterr()
     envelope = json.loads(captured.out)
     assert [(outcome["kind"], outcome["id"]) for outcome in envelope["data"]["outcomes"]] == [("slo", "slo-1")]
@@ -116,9 +119,9 @@ def test_json_of_a_push_that_failed_halfway(remote: Remote, capsys: pytest.Captu
 
 def test_no_documents_delete_nothing(remote: Remote) -> None:
     """Without documents the exit code is 3, unless --allow-empty allows to delete everything."""
-    run_push(replace(REQUEST, yes=True), Console.detect())
-    empty = replace(REQUEST, documents=[], yes=True)
+    run_push(replace(REQUEST, safety=YES), Console.detect())
+    empty = PushRequest(replace(REQUEST.desired, documents=[]), YES)
     assert run_push(empty, Console.detect()) == 3
     assert len(remote.objects["slo"]) == 1
-    assert run_push(replace(empty, allow_empty=True), Console.detect()) == 0
+    assert run_push(replace(empty, safety=replace(YES, allow_empty=True)), Console.detect()) == 0
     assert remote.objects["slo"] == {}

@@ -160,12 +160,12 @@ def test_each_environment_keeps_its_budget_in_the_stored_series(file):
 @each_stored("audit.json.gz")
 def test_the_stored_report_of_an_audit_fits_todays_report(file, tmp_path):
     """Written again, it has all that it had, and as a baseline it knows all of its faults."""
-    from sightline_project.audit.baseline import read_baseline
-    from sightline_project.audit.model import Entry, Report, Service
-    from sightline_project.audit.text import format_json
-    from sightline_project.health.findings import Finding, Health
-    from sightline_project.health.record import read_time
-    from sightline_project.health.replay import Agreement, Replay
+    from sightline_audit.audit.baseline import read_baseline
+    from sightline_audit.audit.model import Entry, Report, Service
+    from sightline_audit.audit.text import format_json
+    from sightline_audit.health.findings import Finding, Health
+    from sightline_audit.health.record import read_time
+    from sightline_audit.health.replay import Agreement, Replay
 
     def parse_finding(verdict, *, accepted=False, **fields):
         return Finding(Health(verdict), **fields, is_accepted=accepted)

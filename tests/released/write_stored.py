@@ -44,6 +44,7 @@ from sightline_vault.network.policies import network_policies
 from sightline_vault.render.yaml_format import spec_text
 from sightline_vault.seal.init_record import Record, Share
 from sightline_vault.snapshots.manifest import Canary, sign
+from tests.audit.audit.organisation import fill
 from tests.cart.conftest import Carts, answer_as_catalog
 from tests.compliance import company
 from tests.datadog import mixed
@@ -56,7 +57,6 @@ from tests.investigation.watch.test_command import watching
 from tests.local import examples, kit, run_records
 from tests.local.world import filled, ids_of, routes
 from tests.orders.shop import open_shop
-from tests.project.audit.organisation import fill
 from tests.project.prometheus.projects import call
 from tests.released.read_stored import AT, NOW, RUN, unpacked
 from tests.released.scopes import write_scope

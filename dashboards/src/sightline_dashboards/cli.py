@@ -157,18 +157,27 @@ def _build_request(flags: dict[str, Any]) -> PushRequest:
     """Return the request for the directory's dashboards."""
     from sightline_dashboards.plan_scope import plan_source
     from sightline_dashboards.source_marks import add_source, name_source
-    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.project_documents import read_origin
+    from sightline_datadog.push_request import PushDocuments, PushRequest
 
     directory, project = flags["directory"], flags["project"]
     part, env = find_part([directory], project)
     source = name_source(directory, flags["source"] or getattr(part and part.spec, "source", None))
     documents, findings, texts = compile_boards(directory=directory, variables=env.variables)
     documents = [add_source(document, source) for document in documents]
-    nothing = _describe_empty(directory)
-    request = PushRequest.of(documents, (Kind.DASHBOARD,), project, texts, flags, findings=findings, nothing=nothing)
-    # The source already says where a dashboard comes from, and `--source` may be shared by several repositories.
-    origin = replace(request.origin, repository=None)
-    return replace(request, scope=partial(plan_source, source), origin=origin)
+    desired = PushDocuments(
+        documents,
+        (Kind.DASHBOARD,),
+        project,
+        texts,
+        findings,
+        flags["targets"],
+        nothing=_describe_empty(directory),
+        scope=partial(plan_source, source),
+        # The source already says where a dashboard comes from, and `--source` may be shared by several repositories.
+        origin=replace(read_origin(project, texts), repository=None),
+    )
+    return PushRequest.of(desired, flags)
 
 
 def _conclude(count: int, findings: Sequence[Diagnostic], directory: Path, console: Console) -> int:

@@ -26,26 +26,32 @@ OTHER_SOURCE = Code(
 
 def plan_source(source: str, request: PushRequest, remote: Sequence[RemoteObject], compare: Compare) -> Plan:
     """Plan by `compare`, without the documents that would block the plan, such as one that shows an unknown SLO."""
-    known = len(request.findings)
+    desired = request.desired
+    known = len(desired.findings)
     errors = find_conflicts(request, remote, [source])
     while True:
         rejected = {error.span for error in errors}
-        documents = [document for document in request.documents if document.span not in rejected]
-        request = replace(request, documents=documents, findings=[*request.findings, *errors])
+        documents = [document for document in desired.documents if document.span not in rejected]
+        desired = replace(desired, documents=documents, findings=[*desired.findings, *errors])
+        request = replace(request, desired=desired)
         planned = compare(request, protect_others(remote, request, {source}))
         spans = {document.span for document in documents}
         errors = [problem for problem in planned.problems if problem.is_error and problem.span in spans]
         if not errors:
-            return replace(planned, skipped=tuple(request.findings[known:]))
+            return replace(planned, skipped=tuple(desired.findings[known:]))
 
 
 def find_conflicts(request: PushRequest, remote: Sequence[RemoteObject], sources: Sequence[str]) -> list[Diagnostic]:
     """Find the dashboards that would overwrite one which was pushed from none of these sources."""
-    owners = {key: read_source(existing) for existing in remote if (key := _read_key(existing, request.project))}
+    owners = {
+        key: read_source(existing) for existing in remote if (key := _read_key(existing, request.desired.project))
+    }
     return [
         _report_conflict(document, owners[document.key], sources[0])
-        for document in select_documents(request)
-        if document.kind is Kind.DASHBOARD and owners.get(document.key, sources[0]) not in sources and not request.adopt
+        for document in select_documents(request.desired)
+        if document.kind is Kind.DASHBOARD
+        and owners.get(document.key, sources[0]) not in sources
+        and not request.safety.adopt
     ]
 
 
@@ -56,14 +62,15 @@ def protect_others(
 
     While there is an error, these are all without a valid document: the key of a file that is not imported is unknown.
     """
-    declared = {document.key for document in request.documents if document.kind is Kind.DASHBOARD}
-    complete = not has_errors(request.findings)
+    desired = request.desired
+    declared = {document.key for document in desired.documents if document.kind is Kind.DASHBOARD}
+    complete = not has_errors(desired.findings)
 
     def disown(existing: RemoteObject) -> RemoteObject:
-        key = _read_key(existing, request.project)
+        key = _read_key(existing, desired.project)
         if not key or key in declared or (complete and read_source(existing) in sources):
             return existing
-        return replace(existing, mark=Mark(f"{request.project}/{read_source(existing)}", existing.kind, key))
+        return replace(existing, mark=Mark(f"{desired.project}/{read_source(existing)}", existing.kind, key))
 
     return [disown(existing) for existing in remote]
 

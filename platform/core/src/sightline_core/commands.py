@@ -29,14 +29,14 @@ class Command(NamedTuple):
 
 
 COMMANDS = {
-    "audit": Command("sightline_project.commands.audit:command", "Find the monitors that cannot fire.", "datadog"),
+    "audit": Command("sightline_audit.commands.audit:command", "Find the monitors that cannot fire.", "datadog"),
     "canary": Command("sightline_slo.commands._canary:main", "Judge a new version against the stable one."),
     "check": Command("sightline_project.commands.check:command", "Validate and test the whole project, offline."),
     "compliance": Command("sightline_compliance.cli:main", "Assess controls by signed evidence.", "compliance"),
     "dashboards": Command("sightline_dashboards.cli:main", "List and compile dashboards."),
     "datadog": Command("sightline_datadog.cli:main", "Check, test and import Datadog objects as files."),
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
-    "doctor": Command("sightline_project.commands.doctor:command", "Check that a page would reach somebody."),
+    "doctor": Command("sightline_audit.commands.doctor:command", "Check that a page would reach somebody."),
     "drift": Command("sightline_project.commands.push:drift", "Show changes made in Datadog, outside of the project."),
     "drill": Command("sightline_drills.cli:main", "Start faults, and check that the right monitors alert in time."),
     "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),

@@ -42,13 +42,13 @@ from sightline_datadog.sync.target_filter import drop_other_deletions, leave_del
 from sightline_datadog.sync.validation import validate_monitors
 
 if TYPE_CHECKING:
-    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.push_request import PushDocuments, PushRequest
     from sightline_datadog.session import Session
 
 
-def select_documents(request: PushRequest) -> list[Document]:
+def select_documents(desired: PushDocuments) -> list[Document]:
     """Return the documents that match `--target`, and those that they reference."""
-    return select_targets(request.documents, request.targets)
+    return select_targets(desired.documents, desired.targets)
 
 
 def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | None:
@@ -56,29 +56,30 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
 
     `deletes` is whether the plan is for a push, which would delete objects that have no document.
     """
-    if request.scope and has_errors(request.findings) and not select_documents(request):
-        return PlanReport(None, request.findings, request.sources)
+    desired = request.desired
+    if desired.scope and has_errors(desired.findings) and not select_documents(desired):
+        return PlanReport(None, desired.findings, desired.sources)
     error = help_text = ""
-    empty = next((part for part in request.parts or (request,) if not part.documents), None)
-    if empty is not None and not request.allow_empty:
+    empty = next((part for part in desired.parts or (desired,) if not part.documents), None)
+    if empty is not None and not request.safety.allow_empty:
         error = empty.nothing
-        if deletes and (request.kinds or not request.complete):
+        if deletes and (desired.kinds or not desired.complete):
             help_text = "an empty set would delete all objects of this project; use --allow-empty to allow it"
-    elif request.targets and not select_documents(request):
-        error = f"no document matches --target {' '.join(request.targets)}"
+    elif desired.targets and not select_documents(desired):
+        error = f"no document matches --target {' '.join(desired.targets)}"
         help_text = "use KIND.KEY, such as monitor.pay-fast or 'slo.*'"
     if error:
-        return PlanReport(None, request.findings, request.sources, ExitCode.NOTHING, error, help_text)
-    findings = [] if request.scope or request.complete else check(request.documents)
-    return PlanReport(None, [*request.findings, *findings], request.sources) if has_errors(findings) else None
+        return PlanReport(None, desired.findings, desired.sources, ExitCode.NOTHING, error, help_text)
+    findings = [] if desired.scope or desired.complete else check(desired.documents)
+    return PlanReport(None, [*desired.findings, *findings], desired.sources) if has_errors(findings) else None
 
 
 def report_plan(planned: Plan, request: PushRequest) -> PlanReport:
     """Return the report of a plan: exit code 0 if there are no changes or they are allowed, else 1."""
     new = [*planned.skipped, *planned.problems]
-    findings = [*request.findings, *new]
-    fine = not has_errors(findings) and (planned.empty or request.allow_changes)
-    return PlanReport(planned, findings, request.sources, ExitCode.OK if fine else ExitCode.FAILED, new=new)
+    findings = [*request.desired.findings, *new]
+    fine = not has_errors(findings) and (planned.empty or request.output.allow_changes)
+    return PlanReport(planned, findings, request.desired.sources, ExitCode.OK if fine else ExitCode.FAILED, new=new)
 
 
 def build_plan(request: PushRequest, session: Session) -> Plan:
@@ -87,18 +88,19 @@ def build_plan(request: PushRequest, session: Session) -> Plan:
     Raises:
         SightlineError: the API refused or did not answer.
     """
-    parts = request.parts or (request,)
-    documents = [document for part in parts for document in select_documents(part)]
-    several = request.parts or request.origin.list_former_names(request.project)
-    remote = session.read(documents, request.kinds, None if several else request.project, request.others)
+    desired = request.desired
+    parts = request.split()
+    documents = [document for part in parts for document in select_documents(part.desired)]
+    several = desired.parts or desired.origin.list_former_names(desired.project)
+    remote = session.read(documents, desired.kinds, None if several else desired.project, desired.others)
     plans = [_plan_part(part, remote, session) for part in parts]
-    planned = combine(level_deletions(plans, remote) if request.parts else plans, request.project)
-    return _add_losses(planned, request, remote, session)
+    planned = combine(level_deletions(plans, remote) if desired.parts else plans, desired.project)
+    return _add_losses(planned, desired, remote, session)
 
 
-def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObject], session: Session) -> Plan:
+def _add_losses(planned: Plan, desired: PushDocuments, remote: Sequence[RemoteObject], session: Session) -> Plan:
     """Return the plan with its losses. What may depend on its objects is only read if it can lose something."""
-    known = {*request.kinds, *(existing.kind for existing in remote)}
+    known = {*desired.kinds, *(existing.kind for existing in remote)}
     objects = list(remote)
     unread = []
     needed: Sequence[Kind] = DEPENDENT_KINDS if may_lose(planned) else ()
@@ -106,7 +108,7 @@ def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObje
         needed = ROUTING_KINDS
     for kind in needed:
         try:
-            objects += [] if kind in known else session.read([], [kind], request.project)
+            objects += [] if kind in known else session.read([], [kind], desired.project)
         except SightlineError as error:
             unread.append(
                 Diagnostic.warning(LOSS, f"lost {kind.plural} are not named: {error.message}", fix=error.help)
@@ -114,17 +116,17 @@ def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObje
     return _with(planned, [*find_losses(planned, objects), *check_routing(planned, objects), *unread])
 
 
-def validate_plan(planned: Plan, request: PushRequest, session: Session, *, asks_datadog: bool) -> Plan:
+def validate_plan(planned: Plan, desired: PushDocuments, session: Session, *, asks_datadog: bool) -> Plan:
     """Return the plan with the verdicts of the tag policies on its monitors; with `asks_datadog`, also Datadog's."""
-    documents = [(part.project, document) for part in request.parts for document in part.documents]
-    documents = documents or [("", document) for document in request.documents]
+    documents = [(part.project, document) for part in desired.parts for document in part.documents]
+    documents = documents or [("", document) for document in desired.documents]
     places = {(project, document.name): document.span for project, document in documents}
     violations = check_tag_policies(planned, session.transport, places)
     planned = _with(planned, violations)
     # Datadog would refuse the same monitors again, without saying how to mend them.
     if has_errors(violations) or not asks_datadog:
         return planned
-    pairs = zip(planned.parts or (planned,), request.parts or (request,), strict=True)
+    pairs = zip(planned.parts or (planned,), desired.parts or (desired,), strict=True)
     validated = combine([validate_monitors(plan, part.documents, session) for plan, part in pairs], planned.project)
     # Losses are found for all project names together, so no part has them.
     known = set(validated.problems)
@@ -132,15 +134,16 @@ def validate_plan(planned: Plan, request: PushRequest, session: Session, *, asks
 
 
 def _plan_part(request: PushRequest, remote: Sequence[RemoteObject], session: Session) -> Plan:
-    documents = select_documents(request)
+    desired = request.desired
+    documents = select_documents(desired)
     # A local backend may have been deleted since the last run.
-    last_counts = {} if session.target.local else session.cache.last_counts(request.project)
+    last_counts = {} if session.target.local else session.cache.last_counts(desired.project)
     planned = _plan_in_scope(request, remote)
-    if not request.allow_recreate:
+    if not request.safety.allow_recreate:
         seen = {existing.kind for existing in remote}
         planned = _with(planned, check_empty_lists(planned, documents, seen, last_counts))
     if not planned.blocked:
-        session.cache.record_counts(request.project, [existing.mark for existing in remote], request.kinds)
+        session.cache.record_counts(desired.project, [existing.mark for existing in remote], desired.kinds)
     return planned
 
 
@@ -150,7 +153,7 @@ def read_snapshot(request: PushRequest, path: Path) -> Snapshot:
     Raises:
         SightlineError: it cannot be read, or an option requires the current remote state.
     """
-    if request.adopt or request.out:
+    if request.safety.adopt or request.output.out:
         raise SightlineError(
             "a plan against a snapshot cannot be applied",
             where="--snapshot",
@@ -163,7 +166,7 @@ def read_snapshot(request: PushRequest, path: Path) -> Snapshot:
 
 def _snapshot_command(request: PushRequest) -> str:
     out = request.snapshot or ""
-    return shell.command("sightline", "datadog", "snapshot", "--project", request.project, "--out", out)
+    return shell.command("sightline", "datadog", "snapshot", "--project", request.desired.project, "--out", out)
 
 
 def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
@@ -172,12 +175,13 @@ def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
     Raises:
         SightlineError: the snapshot is of another project, or has no objects of a required kind.
     """
+    desired = request.desired
     hidden = replace(
-        request, documents=[replace(document, body=hide_sensitive(document.body)) for document in request.documents]
+        desired, documents=[replace(document, body=hide_sensitive(document.body)) for document in desired.documents]
     )
     documents = select_documents(hidden)
-    missing = ({document.kind for document in documents} | set(request.kinds)) - set(taken.kinds)
-    other = taken.project not in {request.project, *request.origin.list_former_names(request.project)}
+    missing = ({document.kind for document in documents} | set(desired.kinds)) - set(taken.kinds)
+    other = taken.project not in {desired.project, *desired.origin.list_former_names(desired.project)}
     if other or missing:
         raise SightlineError(
             "the snapshot does not cover this plan",
@@ -185,41 +189,42 @@ def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
             why=f"it is of the project `{taken.project}`" if other else f"it has no {min(missing)}s",
             help=f"take a new one with `{_snapshot_command(request)}`",
         )
-    planned = _plan_in_scope(hidden, taken.objects)
+    planned = _plan_in_scope(replace(request, desired=hidden), taken.objects)
     return _with(planned, [*find_losses(planned, taken.objects), *check_routing(planned, taken.objects)])
 
 
 def _plan_in_scope(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
-    origin = request.origin
-    declared = _list_declared(request) if origin.moves else {}
+    desired = request.desired
+    origin = desired.origin
+    declared = _list_declared(desired) if origin.moves else {}
     move = partial(apply_moves, moves=origin.moves, declared=declared, may_delete=origin.may_delete)
-    remote = match_objects(remote, request.documents, request.project, move)
-    planned = request.scope(request, remote, _compare) if request.scope else _compare(request, remote)
-    unused = origin.list_former_names(request.project) - {*origin.owners}
-    managed = [existing for existing in remote if existing.kind in request.kinds]
-    unreviewed = _list_unreviewed(planned, request, managed)
+    remote = match_objects(remote, desired.documents, desired.project, move)
+    planned = desired.scope(request, remote, _compare) if desired.scope else _compare(request, remote)
+    unused = origin.list_former_names(desired.project) - {*origin.owners}
+    managed = [existing for existing in remote if existing.kind in desired.kinds]
+    unreviewed = _list_unreviewed(planned, desired, managed)
     problems = [
         *find_dead_ends(unreviewed, origin.moves, {address for owned in declared.values() for address in owned}),
-        *find_reused_names(origin.moves, request.documents),
-        *find_collisions(_list_owned(request, remote), origin.moves),
+        *find_reused_names(origin.moves, desired.documents),
+        *find_collisions(_list_owned(desired, remote), origin.moves),
         *find_stranded(managed, unused, origin.repository or ""),
     ]
     return _with(planned, problems)
 
 
-def _list_declared(request: PushRequest) -> dict[str, set[Address]]:
+def _list_declared(desired: PushDocuments) -> dict[str, set[Address]]:
     """Return what the request's project name declares, and each name in use that it shares a move with.
 
     Raises:
         SightlineError: a part of such another name has errors.
     """
-    origin = request.origin
-    rest = () if request.complete else find_declared(request.project, request.sources) or ()
-    declared = {request.project: {document.address for document in (*request.documents, *rest)}}
-    starts = {request.project, *origin.list_former_names(request.project)}
+    origin = desired.origin
+    rest = () if desired.complete else find_declared(desired.project, desired.sources) or ()
+    declared = {desired.project: {document.address for document in (*desired.documents, *rest)}}
+    starts = {desired.project, *origin.list_former_names(desired.project)}
     related = {name for start in starts for name in follow_project(start, origin.moves)}
-    for name in related.intersection(origin.owners) - {request.project}:
-        documents = find_declared(name, request.sources)
+    for name in related.intersection(origin.owners) - {desired.project}:
+        documents = find_declared(name, desired.sources)
         if documents is None:
             raise SightlineError(f"cannot follow `moved`: a part of `{name}` has errors", help="run `sightline check`")
         declared[name] = {document.address for document in documents}
@@ -227,14 +232,15 @@ def _list_declared(request: PushRequest) -> dict[str, set[Address]]:
 
 
 def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
-    documents = select_documents(request)
-    own = {document.address for document in request.documents}
-    repository = request.origin.repository or ""
+    desired = request.desired
+    documents = select_documents(desired)
+    own = {document.address for document in desired.documents}
+    repository = desired.origin.repository or ""
     foreign = _find_foreign(request, remote, own)
     protected = {(mark.kind, mark.key) for mark in foreign}
-    claimed = {Mark(request.project, *address) for address in own}
+    claimed = {Mark(desired.project, *address) for address in own}
     remote = [
-        claim(existing, repository, adopt=request.adopt) if existing.mark in claimed else existing
+        claim(existing, repository, adopt=request.safety.adopt) if existing.mark in claimed else existing
         for existing in remote
     ]
 
@@ -242,77 +248,79 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
         return plan(
             documents,
             remote,
-            project=request.project,
-            kinds=request.kinds,
-            adopt=request.adopt,
+            project=desired.project,
+            kinds=desired.kinds,
+            adopt=request.safety.adopt,
             others={*others, *protected},
-            repository=repository if request.records_origin else "",
-            moves=request.origin.moves,
+            repository=repository if request.safety.records_origin else "",
+            moves=desired.origin.moves,
         )
 
     planned = plan_beside(own)
-    read_declared = cache(lambda: find_declared(request.project, request.sources))
-    if not request.complete and (planned.of(Action.DELETE) or find_takeovers(planned)):
+    read_declared = cache(lambda: find_declared(desired.project, desired.sources))
+    if not desired.complete and (planned.of(Action.DELETE) or find_takeovers(planned)):
         declared = read_declared()
         if declared is None:
             planned = keep_undecided(planned)
         elif declared:
             own |= {document.address for document in declared}
             planned = plan_beside(own)
-    planned = keep_gates_armed(drop_other_deletions(planned, request.targets), remote, request.origin.is_removed)
-    if request.no_delete:
+    planned = keep_gates_armed(drop_other_deletions(planned, desired.targets), remote, desired.origin.is_removed)
+    if request.safety.no_delete:
         planned = leave_deletions(planned)
     problems = [*_check_deletions(planned, request, remote, own), *report_foreign(foreign, documents, repository)]
-    problems += check_pages_remain(planned, _list_owned(request, remote))
+    problems += check_pages_remain(planned, _list_owned(desired, remote))
     # Whoever references objects of another kind knows that they are declared elsewhere.
     referenced = {kind for document in documents for kind, _ in references(document.body)}
-    kinds = set(request.others) - set(request.kinds) - referenced
+    kinds = set(desired.others) - set(desired.kinds) - referenced
     if repository:
         remote = [existing for existing in remote if existing.mark and existing.mark.repository in {"", repository}]
-    left = find_left(remote, request.project, kinds)
-    if left and not request.complete:
+    left = find_left(remote, desired.project, kinds)
+    if left and not desired.complete:
         declared = read_declared()
         left = (
             []
             if declared is None
-            else find_left(remote, request.project, kinds - {document.kind for document in declared})
+            else find_left(remote, desired.project, kinds - {document.kind for document in declared})
         )
     return _with(planned, [*problems, *left])
 
 
 def _find_foreign(request: PushRequest, remote: Sequence[RemoteObject], declared: Collection[Address]) -> list[Mark]:
-    if request.origin.repository is None:
+    desired = request.desired
+    if desired.origin.repository is None:
         return []
-    marks = [existing.mark for existing in _list_owned(request, remote) if existing.mark]
-    foreign = find_foreign(marks, request.origin.repository, declared)
-    return [mark for mark in foreign if not (request.adopt and (mark.kind, mark.key) in declared)]
+    marks = [existing.mark for existing in _list_owned(desired, remote) if existing.mark]
+    foreign = find_foreign(marks, desired.origin.repository, declared)
+    return [mark for mark in foreign if not (request.safety.adopt and (mark.kind, mark.key) in declared)]
 
 
-def _list_owned(request: PushRequest, remote: Sequence[RemoteObject]) -> list[RemoteObject]:
+def _list_owned(desired: PushDocuments, remote: Sequence[RemoteObject]) -> list[RemoteObject]:
     """Return the objects of the request's project name and kinds."""
     return [
         existing
         for existing in remote
-        if existing.mark and existing.mark.project == request.project and existing.kind in request.kinds
+        if existing.mark and existing.mark.project == desired.project and existing.kind in desired.kinds
     ]
 
 
-def _list_unreviewed(planned: Plan, request: PushRequest, remote: Sequence[RemoteObject]) -> list[RemoteObject]:
+def _list_unreviewed(planned: Plan, desired: PushDocuments, remote: Sequence[RemoteObject]) -> list[RemoteObject]:
     """Return the objects that a plan deletes although `removed` does not name them."""
     ids = {(change.kind, change.id) for change in planned.of(Action.DELETE)}
     deleted = [existing for existing in remote if (existing.kind, existing.id) in ids]
-    return [existing for existing in deleted if not request.origin.is_removed(existing)]
+    return [existing for existing in deleted if not desired.origin.is_removed(existing)]
 
 
 def _check_deletions(
     planned: Plan, request: PushRequest, remote: Sequence[RemoteObject], declared: Collection[Address]
 ) -> list[Diagnostic]:
-    origin = request.origin
-    allowed = request.allow_deletes
-    if allowed is None and request.allow_empty and not request.documents:
+    desired = request.desired
+    origin = desired.origin
+    allowed = request.safety.allow_deletes
+    if allowed is None and request.safety.allow_empty and not desired.documents:
         allowed = ALL
-    owned = _list_owned(request, remote)
-    unreviewed = _list_unreviewed(planned, request, owned)
+    owned = _list_owned(desired, remote)
+    unreviewed = _list_unreviewed(planned, desired, owned)
     expected = {(change.kind, str(change.id)) for change in planned.of(Action.DELETE)}
     tags = {tag for existing in unreviewed if existing.kind is Kind.SLO for tag in existing.tags}
     expected -= {(existing.kind, existing.id) for existing in unreviewed if not is_unused_guard(existing, tags)}

@@ -1,1 +1,1 @@
-"""The commands for a whole project: init, check, plan, push and doctor."""
+"""The commands for a whole project: init, check, plan, push, drift and render."""

@@ -15,7 +15,7 @@ from sightline_core.quantities import count_of
 from sightline_dashboards.plan_scope import find_conflicts, protect_others
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.project_documents import describe_origin
-from sightline_datadog.push_request import Compare, PushRequest
+from sightline_datadog.push_request import Compare, PushDocuments, PushRequest
 from sightline_datadog.sync.adoption import measures_same
 from sightline_datadog.sync.managed_objects import bare_title, title
 from sightline_datadog.sync.plan import Plan
@@ -31,44 +31,52 @@ def build_request(project: Project, compiled: CompiledEnvironment, flags: Mappin
     Raises:
         SightlineError: an option works for one project name only, and there are several.
     """
-    nothing = f"{project.file} declares nothing to push"
-    origin = describe_origin(project, compiled.environment)
-    base = PushRequest.of(
-        (), (), project.name, compiled.sources, flags, findings=compiled.findings, nothing=nothing, origin=origin
+    request = PushRequest.of(_collect_documents(project, compiled, flags["targets"]), flags)
+    if request.desired.parts and (request.output.out or request.snapshot):
+        raise SightlineError(
+            "a saved plan or a snapshot is for one project name",
+            why=f"there are {request.desired.project}",
+            help="choose one with --project",
+        )
+    return request
+
+
+def _collect_documents(project: Project, compiled: CompiledEnvironment, targets: tuple[str, ...]) -> PushDocuments:
+    base = PushDocuments(
+        (),
+        (),
+        project.name,
+        compiled.sources,
+        compiled.findings,
+        targets,
+        nothing=f"{project.file} declares nothing to push",
+        complete=True,
+        origin=describe_origin(project, compiled.environment),
     )
     names = {part.owner for part in project.parts}
-    requests = []
+    owned = []
     for owner, parts in group_by((part for part in compiled.parts if part.kinds), lambda part: part.part.owner).items():
         kinds = tuple(kind for kind in Kind if any(kind in part.kinds for part in parts))
         sources = [part.source for part in parts if Kind.DASHBOARD in part.kinds]
-        request = replace(
+        desired = replace(
             base,
             documents=compiled.documents[owner],
             kinds=kinds,
             project=owner,
-            others=() if base.targets else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL}),
+            others=() if targets else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL}),
             scope=partial(_plan_owner, sources, names),
-            nothing=f"{nothing} for `{owner}`",
-            complete=True,
+            nothing=f"{base.nothing} for `{owner}`",
         )
-        requests.append(request)
-    if len(requests) < 2:
-        return requests[0] if requests else replace(base, complete=True)
-    owners = ", ".join(request.project for request in requests)
-    if base.out or base.snapshot:
-        raise SightlineError(
-            "a saved plan or a snapshot is for one project name",
-            why=f"there are {owners}",
-            help="choose one with --project",
-        )
+        owned.append(desired)
+    if len(owned) < 2:
+        return owned[0] if owned else base
     return replace(
         base,
-        documents=[document for request in requests for document in request.documents],
-        kinds=tuple({kind for request in requests for kind in request.kinds}),
-        others=tuple({kind for request in requests for kind in request.others}),
-        project=owners,
-        parts=tuple(requests),
-        complete=True,
+        documents=[document for desired in owned for document in desired.documents],
+        kinds=tuple({kind for desired in owned for kind in desired.kinds}),
+        others=tuple({kind for desired in owned for kind in desired.others}),
+        project=", ".join(desired.project for desired in owned),
+        parts=tuple(owned),
     )
 
 
@@ -83,15 +91,17 @@ def _plan_owner(
     planned = compare(request, protect_others(remote, request, sources) if sources else remote)
     # Dashboards that were pushed as JSON have no source.
     conflicts = find_conflicts(request, remote, [*sources, ""])
-    return replace(planned, problems=(*planned.problems, *conflicts, *_find_copies(planned, request, remote, names)))
+    return replace(
+        planned, problems=(*planned.problems, *conflicts, *_find_copies(planned, request.desired, remote, names))
+    )
 
 
 def _find_copies(
-    planned: Plan, request: PushRequest, remote: Sequence[RemoteObject], names: Collection[str]
+    planned: Plan, desired: PushDocuments, remote: Sequence[RemoteObject], names: Collection[str]
 ) -> Iterator[Diagnostic]:
     """Find objects that exist under another project name. If this repository pushed them, it was renamed: an error."""
     created = {(change.kind, change.key) for change in planned.of(Action.CREATE)}
-    documents = {document.address: document for document in request.documents if document.address in created}
+    documents = {document.address: document for document in desired.documents if document.address in created}
     marks = [
         existing.mark
         for existing in remote
@@ -103,9 +113,9 @@ def _find_copies(
         message = f"`{owner}` already has {count_of(len(owned), 'object')} that this would create, such as {example}"
         fix = (
             f"to keep their IDs and history, set `project: {owner}` for the part or the environment, or add "
-            f"`moved: [{{from: project.{owner}, to: project.{request.project}}}]`"
+            f"`moved: [{{from: project.{owner}, to: project.{desired.project}}}]`"
         )
-        renamed = any(mark.repository and mark.repository == request.origin.repository for mark in owned)
+        renamed = any(mark.repository and mark.repository == desired.origin.repository for mark in owned)
         yield codes.report(codes.PUSHED_ELSEWHERE, message, None, fix, Severity.ERROR if renamed else Severity.WARNING)
 
 

@@ -29,15 +29,22 @@ def run_with_documents(
 
     If the specs have errors, print them instead and return the exit code.
     """
-    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.project_documents import read_origin
+    from sightline_datadog.push_request import PushDocuments, PushRequest
     from sightline_datadog.reports.formats import reject_documents
 
     console = Console.detect()
     result = read_and_compile(specs, variables, include, exclude, backends=(Backend.DATADOG,))
     if result.broken:
         return reject_documents(result.findings, result.sources, project, flags, console)
-    nothing = f"no specs found in {', '.join(specs)}"
-    request = PushRequest.of(
-        result.documents, KINDS, project, result.sources, flags, findings=result.findings, nothing=nothing
+    desired = PushDocuments(
+        result.documents,
+        KINDS,
+        project,
+        result.sources,
+        result.findings,
+        flags["targets"],
+        nothing=f"no specs found in {', '.join(specs)}",
+        origin=read_origin(project, result.sources),
     )
-    return run(request, console)
+    return run(PushRequest.of(desired, flags), console)

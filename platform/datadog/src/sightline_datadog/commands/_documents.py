@@ -1,7 +1,6 @@
 """The argument `PATHS`, and reading the documents there."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -23,7 +22,8 @@ def with_documents(
 ) -> int:
     """Read documents and call `run` with them, unless they have errors."""
     from sightline_datadog.document_files import read
-    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.project_documents import read_origin
+    from sightline_datadog.push_request import PushDocuments, PushRequest
     from sightline_datadog.reports.formats import reject_documents
 
     console = Console.detect()
@@ -36,6 +36,7 @@ def with_documents(
     kinds = tuple(
         kind for kind in Kind if flags.get("allow_empty") or any(document.kind is kind for document in documents)
     )
-    request = PushRequest.of(documents, kinds, project, sources, flags, findings=findings)
-    others = () if request.targets else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL})
-    return run(replace(request, others=others), console)
+    others = () if flags["targets"] else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL})
+    origin = read_origin(project, sources)
+    desired = PushDocuments(documents, kinds, project, sources, findings, flags["targets"], others, origin=origin)
+    return run(PushRequest.of(desired, flags), console)

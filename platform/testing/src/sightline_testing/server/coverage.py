@@ -6,6 +6,7 @@ from functools import cache
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
+from sightline_audit.health.queries import find_traffic
 from sightline_core.errors import SightlineError
 from sightline_core.log_status import ERROR_STATUSES
 from sightline_core.quantities import join_names
@@ -21,7 +22,6 @@ from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import SERVICE_CHECK, Records
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.service_checks import KEPT_S
-from sightline_project.health.queries import find_traffic
 from sightline_testing.coverage_results import Result, State
 from sightline_testing.server.coverage_metrics import explain_metric
 from sightline_testing.server.coverage_queries import Query, Search, list_uses

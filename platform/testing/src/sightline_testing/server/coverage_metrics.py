@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
+from sightline_audit.health.queries import explain_operation, explain_tags, find_traffic
 from sightline_core.quantities import join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.query import tree
 from sightline_local.store.metric_scans import read_percentile
 from sightline_local.store.series import SeriesIndex, SeriesRow
-from sightline_project.health.queries import explain_operation, explain_tags, find_traffic
 
 
 def explain_metric(index: SeriesIndex, query: tree.MetricQuery) -> str:

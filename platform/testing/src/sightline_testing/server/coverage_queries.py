@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
+from sightline_audit.health.queries import list_mapping_queries, simplify
 from sightline_core.diagnostics import Span
 from sightline_core.lookup_indexes import group_by
 from sightline_core.typed_values import pick
@@ -18,7 +19,6 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_datadog.references import references
-from sightline_project.health.queries import list_mapping_queries, simplify
 
 _SOURCES = {
     **dict.fromkeys(("logs", "log_query", "log_stream", "logs_stream", "logs_pattern_stream"), "logs"),

@@ -1,0 +1,1 @@
+"""Whether monitors can fire and reach somebody: the commands `audit` and `doctor`."""
