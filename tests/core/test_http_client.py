@@ -114,6 +114,15 @@ def test_an_endless_response_is_an_error() -> None:
         assert caught.value.timeout
 
 
+@pytest.mark.parametrize("status", [302, 503])
+def test_a_response_that_is_discarded_has_the_same_limit(status):
+    """urllib3's own redirects and retries would read it without end."""
+    endless = (status, {"Location": "/again"}, itertools.repeat(b"x" * 1000))
+    with ScriptedServer(endless) as server, pytest.raises(NoAnswerError) as caught:
+        HttpClient(limit=5000, redirects=1, retry=again(attempts=2)).request("GET", server.url)
+    assert caught.value.why == "response larger than 5,000 bytes"
+
+
 @contextmanager
 def saying(*answers: bytes) -> Iterator[str]:
     """Return the URL of a server that sends these bytes, one item for each connection."""

@@ -107,6 +107,20 @@ def test_a_missing_module_is_an_error() -> None:
     assert "no_such_module" in caught.value.why
 
 
+@pytest.mark.parametrize(("extra", "module"), [("compliance", "trestle"), ("kafka", "quixstreams")])
+def test_a_library_without_a_build_names_the_python_that_has_it(extra, module, monkeypatch):
+    """Installing the extra again would not help there."""
+    monkeypatch.setitem(sys.modules, module, None)
+    with pytest.raises(SightlineError) as caught:
+        installation.require_extra(extra, module, what="this")
+    if sys.version_info >= (3, 15):
+        assert caught.value.message == "this needs Python 3.14"
+        assert "python3.14 -m venv" in caught.value.help
+    else:
+        assert caught.value.message == f"this needs the extra `{extra}`"
+    assert f"[{extra}]" in caught.value.help
+
+
 def test_the_version_is_valid() -> None:
     """It comes from the tag or from pyproject.toml."""
     assert re.match(r"\d+\.\d+", installation.version())

@@ -13,6 +13,7 @@ from sightline_core.formats import github, json_report, sarif
 from sightline_core.formats.report import Report
 from sightline_core.origin import Origin, link_code
 from tests.support.tables import table
+from tests.support.versions import require_build
 
 ROOT = Path(__file__).resolve().parents[2]
 ADDRESS = "https://github.com/acme/sightline.git"
@@ -188,6 +189,7 @@ def test_only_init_and_the_formats_of_findings_read_the_origin():
 
 @pytest.mark.slow
 def test_the_identifiers_in_signed_files_never_change():
+    require_build("trestle")
     pytest.importorskip("trestle", reason="the extra `compliance` is not in this environment")
     from sightline_compliance.evidence.model import OBSERVATION, RUN
     from sightline_compliance.reports.oscal.common import NAMESPACE

@@ -16,6 +16,7 @@ from sightline_core.installation import EXTRAS
 from sightline_core.shop_files import shop_path
 from tests.installed.versions import check_version
 from tests.support.paths import SIGHTLINE
+from tests.support.versions import require_build
 from tests.support.waiting import DEADLINE_S
 from tests.testing.billing_project import copy_billing
 
@@ -120,6 +121,7 @@ def test_what_init_writes_passes_check(tmp_path):
 @pytest.mark.skipif(EXTRA != "compliance", reason="optional: only where the extra `compliance` is alone")
 def test_a_report_is_written_with_the_catalogues_and_templates_of_the_wheel(tmp_path: Path) -> None:
     """From nothing to HTML and OSCAL."""
+    require_build("trestle")
     for arguments in (("init", "--system", "shop"), ("run",), ("report",)):
         done = sightline("compliance", *arguments, cwd=tmp_path)
         assert done.returncode in {0, 3}, done.stderr

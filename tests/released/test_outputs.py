@@ -7,6 +7,7 @@ import pytest
 from tests.released.comparing import list_losses, parse
 from tests.released.releases import LATEST
 from tests.support.servers.fixtures import require
+from tests.support.versions import require_build
 
 TIERS = {
     "benchmarks": pytest.mark.costly,
@@ -38,6 +39,8 @@ def test_commands_return_what_they_returned(file):
     from tests.released.record_outputs import replay
     from tests.released.servers import PROGRAMS
 
+    if "$ compliance report" in file.read_text():
+        require_build("trestle")
     require(*PROGRAMS.get(file.stem, ()))
     assert list_losses(file.read_text(), replay(file)) == []
 

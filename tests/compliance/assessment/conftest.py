@@ -12,6 +12,7 @@ from sightline_core import cli
 from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
 from tests.compliance.assessment.small import BACKUP, DECLARATION, PLUGIN, REVIEW, START
+from tests.support.versions import require_build
 
 
 class Small:
@@ -41,6 +42,8 @@ class Small:
         self.now += timedelta(**duration)
 
     def call(self, *arguments):
+        if arguments[:1] == ("report",):
+            require_build("trestle")
         code = cli.run(["compliance", *arguments])
         self.out, self.err = self._capsys.readouterr()
         return code

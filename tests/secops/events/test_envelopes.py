@@ -293,6 +293,6 @@ def test_any_type_in_any_field_raises_nothing_and_hides_no_record():
             changed = parent = copy.deepcopy(value)
             for key in parents:
                 parent = parent[key]
-            parent[last] = chance.choice([None, True, -1, 1e300, "", "x", [], [[]], [None], {}, {"a": {}}])
+            parent[last] = chance.choice([None, True, -1, 1e300, 10**400, "", "x", [], [[]], [None], {}, {"a": {}}])
             events, reasons, _ = parse(changed)
             assert events or reasons or json.dumps(LINE) not in json.dumps(changed), changed

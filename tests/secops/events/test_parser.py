@@ -104,7 +104,22 @@ RICH = [
 def test_any_type_in_any_field_is_an_event_or_a_value_error(record):
     """An event always has the declared types, and texts within the limit."""
     for *parents, last in list_paths(record):
-        for value in (None, True, -1, 1e300, 10**30, "", "x" * 999, [], [[]], [None], {}, {"a": {}}):
+        for value in (
+            None,
+            True,
+            -1,
+            1e300,
+            10**30,
+            -(10**30),
+            10**400,
+            "",
+            "x" * 999,
+            [],
+            [[]],
+            [None],
+            {},
+            {"a": {}},
+        ):
             changed = parent = copy.deepcopy(record)
             for key in parents:
                 parent = parent[key]

@@ -19,6 +19,7 @@ from tests.secops.runtime.kit import ATTACK, START, attack, routine, secops
 from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports, program
 from tests.support.servers.kafka import PASSWORD, USER, run_broker
+from tests.support.versions import require_build
 from tests.support.waiting import wait_until
 
 pytestmark = [
@@ -31,6 +32,7 @@ pytestmark = [
 
 @pytest.fixture(scope="module")
 def broker(tmp_path_factory):
+    require_build("Quix Streams")
     with run_broker(tmp_path_factory.mktemp("kafka")) as started:
         yield started
 

@@ -28,6 +28,12 @@ def test_helpers_beside_the_journeys_are_importable(tmp_path):
     assert (catalog.checks["good"].summary, catalog.checks["good"].every_s) == ("It works.", 300)
 
 
+def test_an_annotation_may_name_a_type_that_is_not_imported(tmp_path):
+    """As under `if TYPE_CHECKING:`."""
+    catalog = load(tmp_path, good=GOOD.replace("(visit)", "(visit: Visit)"))
+    assert (list(catalog.checks), catalog.findings) == (["good"], ())
+
+
 def test_journeys_are_selected_by_tag(tmp_path):
     catalog = load(tmp_path, good=GOOD, other=f'{HEAD}@journey("other")\ndef other(visit): ...')
     assert [check.name for check in select_checks(catalog, tags=["shop"])] == ["good"]

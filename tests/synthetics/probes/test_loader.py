@@ -30,7 +30,7 @@ GOOD = "  - {name: %s, http: {url: /}}\n"
         ("http: {url: /, expect: {json: {a: [1]}}}", "expected a single value"),
         ("http: {url: /, method: HEAD, expect: {contains: a}}", "has no body"),
         ("http: {url: /}, tcp: {}", "exactly one of"),
-        ("tcp: {}, every: 5s", "invalid interval"),
+        ("tcp: {}, every: 5s", "invalid duration"),
         ("tcp: {}, budget: 1s, max_latency: 2s", "above the budget"),
         ("tcp: {host: db}", "missing field `port`"),
         ("tcp: {host: 'db:5432', port: 5432}", "invalid host"),
@@ -38,7 +38,7 @@ GOOD = "  - {name: %s, http: {url: /}}\n"
         ("tls: {port: 8443}", "`port` without `host`"),
         ("dns: {resolver: dns.test}", "invalid resolver"),
         ("dns: {expect: '::1'}", "not an IPv4 address"),
-        ("heartbeat: {period: 0s}", "invalid period"),
+        ("heartbeat: {period: 0s}", "invalid duration"),
     ],
 )
 def test_a_mistake_stops_only_its_probe(fields: str, message: str) -> None:

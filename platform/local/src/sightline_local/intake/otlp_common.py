@@ -67,7 +67,7 @@ def parse[M: Message](message: type[M], body: bytes, content_type: str) -> M:
         if not isinstance(data, dict):
             raise IntakeError(400, f"invalid {message.__name__}: expected a JSON object")
         return json_format.ParseDict(_prepare_json(data), message(), ignore_unknown_fields=True)
-    except (json_format.ParseError, ValueError, TypeError, RecursionError) as error:
+    except (json_format.ParseError, ValueError, TypeError, OverflowError, RecursionError) as error:
         raise IntakeError(400, f"invalid {message.__name__}: {str(error)[:300]}") from error
 
 
