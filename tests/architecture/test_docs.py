@@ -47,10 +47,19 @@ def test_make_targets_of_the_documents_exist() -> None:
         assert mentioned <= targets, page.name
 
 
-def test_the_first_screen_of_the_readme_has_the_story_and_the_first_command() -> None:
+def test_the_first_screen_of_the_readme_has_the_commands_the_scope_and_the_limit() -> None:
     """Its other commands are run by tests/installed/test_from_git.py."""
-    screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:30])
-    assert re.search(r"\[Triggered\].*Likely cause.*Sloth.*Terraform.*make demo", screen, re.DOTALL)
+    screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:20])
+    order = (
+        "make demo",
+        "make test",
+        "docker compose up",
+        "trace IDs",
+        "KPIs",
+        "Playwright",
+        "No Datadog organisation",
+    )
+    assert re.search(".*".join(order), screen, re.DOTALL)
 
 
 @pytest.fixture(scope="module")

@@ -30,6 +30,14 @@ def test_each_recorded_release_has_a_row_a_changelog_and_steps():
     assert re.findall(r"\]\(\.\./upgrades/from-(.*)\.md\)", guide) == older
 
 
+def test_the_changelog_sorts_each_change_under_a_known_heading():
+    headings = ["Breaking changes", "Security", "Added", "Changed", "Fixed"]
+    for section in (ROOT / "CHANGELOG.md").read_text().split("\n## ")[1:]:
+        found = re.findall(r"^### (.*)$", section, re.MULTILINE)
+        assert found == [heading for heading in headings if heading in found]
+        assert "\n- " not in section.partition("\n### ")[0]
+
+
 def test_the_fallback_is_the_unreleased_version():
     """If it is not raised after a release, main reports a version that is older than that release."""
     fallback = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["version"]["fallback-version"]
