@@ -41,9 +41,9 @@ def test_every_adr_says_what_enforces_it() -> None:
 
 def test_make_targets_of_the_documents_exist() -> None:
     """Every `make x` that a page mentions is a target of the Makefile."""
-    targets = set(re.findall(r"^([a-z][a-z-]*):", (ROOT / "Makefile").read_text(), re.MULTILINE))
+    targets = set(re.findall(r"^([a-z][a-z0-9.-]*):", (ROOT / "Makefile").read_text(), re.MULTILINE))
     for page in PAGES:
-        mentioned = set(re.findall(r"(?:^|`)make ([a-z][a-z-]*)", page.read_text(), re.MULTILINE))
+        mentioned = set(re.findall(r"(?:^|`)make ([a-z][a-z0-9.-]*\b)", page.read_text(), re.MULTILINE))
         assert mentioned <= targets, page.name
 
 
