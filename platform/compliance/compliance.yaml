@@ -37,3 +37,9 @@ development:
         The action installs Sightline in a user's workflow as `pip install` does, with the extras that the user names.
         Its dependencies are the newest that pyproject.toml allows, and no hash fixes them.
       expires: 2027-12-31
+    - check: locked-dependencies
+      where: pyproject.toml
+      reason: >-
+        The dependency group `baselines` is not locked, because its Numba would hold NumPy back for everything else.
+        Only a developer's benchmark uses it, and no release contains it.
+      expires: 2027-12-31

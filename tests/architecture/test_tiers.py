@@ -161,7 +161,7 @@ def test_the_costly_tests_run_alone_and_need_no_builds(tmp_path):
     calls = [line.removeprefix("--no-print-directory ") for line in (tmp_path / "make.log").read_text().splitlines()]
     others = " or ".join(sorted(tiers.REASONS - {"costly"}))
     tests = [call for call in calls if f"MARKERS=costly and not ({others}) and " in call]
-    assert set(calls) - set(tests) == {"tools ARGS=--ci", "test-isolated ARGS=--short"}
+    assert set(calls) - set(tests) == {"tools ARGS=--ci", "test-isolated ARGS=--short", "test-lowest ARGS=--short"}
     assert all(f"tests/{path.parent.name}" in " ".join(tests).split() for path in ROOT.glob("tests/*/__init__.py"))
 
 

@@ -166,7 +166,6 @@ OWN_FILES = {
     "sightline_demo/context.py": "appends to the log of the run's own folder",
     "sightline_demo/supervisor.py": "the logs of the run's own folder",
     "sightline_demo/traffic.py": "appends to the ledger of the run's own folder",
-    "sightline_core/folder_lock.py": "the lock file in a folder of our own",
     "sightline_secops/bench/": "new files in an empty or a temporary folder",
     "sightline_secops/runtime/feedback_journal.py": "appends to a file of the state's own folder",
     "sightline_slo/files/staged_files.py": "a folder of its own, out of which `atomic_files` moves",

@@ -161,7 +161,7 @@ def test_a_cumulative_histogram_counts_each_value_once(growth: list[list[int]], 
             seen += sum(grown) * 0.2
             to = (held.series("lasted", "distribution"), NOW)
             for at in (step, step):
-                held.store.metrics.add_histogram(("key", 7), at, bounds, counts, seen, to=to)
+                held.store.metrics.add_histogram(("key", 7), 7 + at, bounds, counts, seen, to=to)
         if sum(counts):
             assert total(held.store, "count(v: v<=0.3):lasted{*}") == counts[0] + counts[1]
             assert total(held.store, "count(v: v>1):lasted{*}") == counts[3]

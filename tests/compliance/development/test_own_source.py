@@ -38,6 +38,10 @@ def test_each_finding_in_this_repository_is_accepted_and_each_entry_is_needed():
         ("base-images", "python:3.14-slim has no digest"),
         ("base-images", "${BASE_IMAGE} is chosen when it is built"),
         ("pinned-actions", "`pip install` takes packages that no hash fixes"),
+        (
+            "locked-dependencies",
+            "no lock file beside or above it has numba>=0.68, pyod>=3, river>=0.26, scikit-learn>=1.7",
+        ),
     }
     # Every other check either lacks a field of compliance.yaml, or is switched off there with a reason.
     lacking = set()
