@@ -19,9 +19,9 @@ _BRANCHES = {ast.If: "if", ast.IfExp: "if", ast.While: "while", ast.Match: "matc
 _LIBRARIES = tuple({sysconfig.get_path(name) for name in ("stdlib", "platstdlib", "purelib", "platlib")})
 _OURS = ("sightline_", "playwright")
 _WITHOUT_EFFECT = frozenset({
-    "_collections_abc", "abc", "base64", "codecs", "collections", "contextlib", "copy", "dataclasses", "decimal",
-    "encodings", "enum", "functools", "importlib", "json", "logging", "os", "pathlib", "re", "string", "textwrap",
-    "typing", "urllib.parse", "warnings", "weakref", "_weakrefset", "_frozen_importlib",
+    "_collections_abc", "abc", "annotationlib", "base64", "codecs", "collections", "contextlib", "copy", "dataclasses",
+    "decimal", "encodings", "enum", "functools", "importlib", "json", "logging", "os", "pathlib", "re", "string",
+    "textwrap", "typing", "urllib.parse", "warnings", "_py_warnings", "weakref", "_weakrefset", "_frozen_importlib",
 })  # fmt: skip
 
 
