@@ -37,7 +37,7 @@ def main() -> None:
     type=click.Choice(["first", "second", "whole"]),
     default="first",
     show_default=True,
-    help="The events to judge. The detector was not tuned on the second half; tune nothing on it.",
+    help="Which half of the events to score. The second half is held out: do not tune the detector on it.",
 )
 @click.option("--seeds", type=click.IntRange(1, 100), default=5, show_default=True, help="For the random baselines.")
 @json_option
@@ -59,14 +59,14 @@ def compare_detectors(folder: Path, *, half: Half, seeds: int, as_json: bool) ->
     type=click.Choice(_SCENARIOS),
     multiple=True,
     default=_SCENARIOS,
-    help="`threefold` load from day 8 on, or `changes`: a roll-out and slow poisoning. Repeatable; default: all.",
+    help="`threefold` triples the load from day 8; `changes` adds a roll-out and slow poisoning. Repeatable.",
 )
 @click.option(
     "--episodes",
     type=click.Choice(list(ATTACK_SETS)),
     default="development",
     show_default=True,
-    help="The attacks. The detector was tuned on all sets but `reserve`; tune nothing on that one.",
+    help="The set of attacks to include. Only `reserve` is held out: do not tune the detector on it.",
 )
 @events_option
 @click.option(

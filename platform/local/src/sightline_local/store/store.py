@@ -1,6 +1,5 @@
 """The store: open, write and read telemetry."""
 
-import contextlib
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -127,7 +126,7 @@ class Store:
                 why=str(error),
                 help="use another directory with --data",
             ) from error
-        with contextlib.ExitStack() as undo:
+        with ExitStack() as undo:
             undo.callback(lock.close)
             try:
                 connection = duckdb.connect(

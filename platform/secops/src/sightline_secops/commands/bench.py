@@ -65,7 +65,7 @@ def try_logs(folder: Path, *, as_json: bool) -> None:
     type=click.Choice(["development", "none"]),
     default="development",
     show_default=True,
-    help="The attacks. The detector was tuned on them.",
+    help="The attacks to include. The detector was tuned on `development`.",
 )
 @events_option
 @json_option
