@@ -10,9 +10,9 @@ from sightline_core.outputs import log
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
 from sightline_synthetics.load.measurements import Timings
-from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.thresholds import RequestsResult, format_ms
 from sightline_synthetics.load.verdict import Run, Verdict, check_overall
+from sightline_synthetics.redirects import ARROW
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
-from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.shapes import SHAPES, Shape
 from sightline_synthetics.load.thresholds import FAIL_RATIO, P95, Limit, parse_limit
 from sightline_synthetics.load.visits import Mix
+from sightline_synthetics.redirects import ARROW
 
 if TYPE_CHECKING:
     from sightline_telemetry.traffic_tokens import TrafficKind

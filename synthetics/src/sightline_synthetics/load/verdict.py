@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
 from sightline_synthetics.load.measurements import SETUP, WARM_UP, Tally
-from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import (
     EACH,
@@ -20,6 +19,7 @@ from sightline_synthetics.load.thresholds import (
     format_ms,
     is_beyond_chance,
 )
+from sightline_synthetics.redirects import ARROW
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline

@@ -21,9 +21,9 @@ from locust.runners import STATE_RUNNING, Runner
 from sightline_synthetics.load.in_locust import REPORT
 from sightline_synthetics.load.measurements import ON_TIME_S, SETUP, WARM_UP, Tally
 from sightline_synthetics.load.pacer import Pacer
-from sightline_synthetics.load.redirects import Redirect, is_allowed
 from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.redirects import Redirect, is_allowed
 from sightline_telemetry import traffic_tokens
 
 WARM_UP_S = 5.0

@@ -28,10 +28,10 @@ from sightline_synthetics.load.in_locust.shutdown import ProcessState, Shutdown
 from sightline_synthetics.load.launcher import require_traffic_key
 from sightline_synthetics.load.locust_socket import Channel
 from sightline_synthetics.load.pacer import LATE_S
-from sightline_synthetics.load.redirects import Redirect, find_redirect
 from sightline_synthetics.load.report_files import require_folder
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import Objectives, read_objectives
+from sightline_synthetics.redirects import Redirect, find_redirect
 
 if TYPE_CHECKING:
     from locust.env import Environment

@@ -5,10 +5,10 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load.measurements import Tally
-from sightline_synthetics.load.redirects import Redirect, find_redirect, is_allowed
 from sightline_synthetics.load.report import as_text
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.verdict import Run, evaluate
+from sightline_synthetics.redirects import Redirect, find_redirect, is_allowed
 from tests.synthetics.load.kit import Target
 
 SITE = "http://desk.test"
