@@ -101,7 +101,7 @@ def open_through(path: Path) -> int | None:
     Raises:
         OSError: it cannot be opened for writing.
     """
-    given = _open_descriptor(path)
+    given = find_descriptor(path)
     if given is not None:
         for stream in (sys.stdout, sys.stderr):
             # Earlier output must come first.
@@ -200,7 +200,7 @@ def _connect(path: Path) -> int:
     raise AssertionError("the last kind is connected or refused")
 
 
-def _open_descriptor(path: Path) -> int | None:
+def find_descriptor(path: Path) -> int | None:
     """Return the descriptor of this process that a path refers to, also by links; None if it is not one.
 
     Opening `/dev/stdout` again would overwrite a redirected file from its start.

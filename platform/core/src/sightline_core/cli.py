@@ -11,6 +11,7 @@ import click
 
 from sightline_core.commands import COMMANDS, LazyGroup
 from sightline_core.console import Console
+from sightline_core.earlier_reports import remove_earlier_reports
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import DISTRIBUTION, extra_of, missing_extra
@@ -54,7 +55,8 @@ def run(argv: Sequence[str]) -> int:
             console.out(dumps(envelope(None, [failure.diagnostic()])), end="")
 
     try:
-        outcome = sightline.main(args=list(argv), prog_name="sightline", standalone_mode=False)
+        with remove_earlier_reports(sightline, argv):
+            outcome = sightline.main(args=list(argv), prog_name="sightline", standalone_mode=False)
     except click.exceptions.NoArgsIsHelpError as error:
         console.out_lines(error.format_message())
     except click.ClickException as error:

@@ -57,7 +57,7 @@ def compare(folder: Path, files: Mapping[str, str], manifest: str, *, only: Coll
             missing.append(name)
         except OSError as error:
             raise _io_error("read", place, error) from error
-    earlier = {name for name in _read_manifest(folder / manifest) if _is_within(name, only)}
+    earlier = {name for name in read_manifest(folder / manifest) if _is_within(name, only)}
     stale = sorted(name for name in earlier - set(files) if (folder / name).exists())
     return Difference(tuple(changed), tuple(missing), tuple(stale))
 
@@ -79,7 +79,7 @@ def write(folder: Path, files: Mapping[str, str], manifest: str, *, only: Collec
 def _write(folder: Path, files: Mapping[str, str], manifest: str, only: Collection[str]) -> Difference:
     done = compare(folder, files, manifest, only=only)
     place = folder / manifest
-    names = {*_read_manifest(folder / manifest), *files}
+    names = {*read_manifest(folder / manifest), *files}
     try:
         _write_manifest(folder / manifest, names)
         _delete_unfinished(folder, {manifest, *names})
@@ -135,7 +135,8 @@ def _write_manifest(path: Path, names: Iterable[str]) -> None:
     atomic_files.write_text(path, json.dumps({"version": 1, "files": sorted(names)}, indent=1) + "\n")
 
 
-def _read_manifest(path: Path) -> list[str]:
+def read_manifest(path: Path) -> list[str]:
+    """Return the names of the files that were written; a `SightlineError` if the manifest is damaged."""
     try:
         names: Any = json.loads(path.read_text(encoding="utf-8"))["files"]
     except FileNotFoundError, NotADirectoryError:

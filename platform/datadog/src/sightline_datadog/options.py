@@ -7,6 +7,7 @@ from typing import Any
 
 import click
 
+from sightline_core.earlier_reports import PLAN_FILE
 from sightline_core.formats.option import AUTOMATIC
 from sightline_datadog.ownership import PROJECT
 
@@ -111,9 +112,7 @@ _SAFETY_OPTIONS = (
     ),
 )
 _PLAN_OPTIONS = (
-    click.option(
-        "--out", type=click.Path(dir_okay=False, path_type=Path), help="Save the plan to this file, for `apply`."
-    ),
+    click.option("--out", type=PLAN_FILE, help="Save the plan to this file, for `apply`."),
     click.option(
         "--snapshot",
         type=click.Path(exists=True, dir_okay=False, path_type=Path),

@@ -12,6 +12,7 @@ from click.core import ParameterSource
 from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
+from sightline_core.earlier_reports import JUNIT_FILE
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
@@ -87,7 +88,7 @@ def list_drills(*, file: Path | None, shop: bool, as_json: bool) -> int:
 @click.option("--allow-muted", is_flag=True, help="Count the alerts of muted monitors.")
 @click.option("--recovery-timeout", "recovery_s", default="35m", show_default=True, type=DurationOption(),
               help="How long to wait for monitors to recover from the drill before.")  # fmt: skip
-@click.option("--junit", "junit_file", type=click.Path(path_type=Path, dir_okay=False), help="Write JUnit XML.")
+@click.option("--junit", "junit_file", type=JUNIT_FILE, help="Write JUnit XML.")
 @_json
 @_shop
 @click.option("--save", type=click.Path(path_type=Path, file_okay=False),

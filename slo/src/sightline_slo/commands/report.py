@@ -14,6 +14,7 @@ import click
 
 from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_date
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
     from sightline_slo.status.model import SloStatus
 
 FIRST_YEAR = 2000
+_REPORT = ReportPath(r'(<title>|\A# )SLO report for |"month_before": ')
 _FORMATS = {".html": "html", ".json": "json"}
 
 
@@ -42,7 +44,7 @@ _FORMATS = {".html": "html", ".json": "json"}
     type=click.Choice(["markdown", "json", "html"]),
     help="Output format. Default: by the suffix of --output, else markdown.",
 )
-@click.option("-o", "--output", type=click.Path(dir_okay=False, path_type=Path), help="Output file.")
+@click.option("-o", "--output", type=_REPORT, help="Output file.")
 @click.option("--json", "as_json", is_flag=True, help="Same as --format json.")
 def command(
     specs: tuple[str, ...],

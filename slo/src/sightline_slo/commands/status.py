@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
@@ -20,7 +21,12 @@ from sightline_slo.commands._status import read_statuses, source_options
 @click.command("status", help=__doc__)
 @source_options
 @click.option("--format", "form", type=click.Choice(["table", "json", "html"]), default="table", help="Output format.")
-@click.option("-o", "--output", type=click.Path(dir_okay=False), help="Output file.")
+@click.option(
+    "-o",
+    "--output",
+    type=ReportPath(r'<title>SLO status, |\Astate +SLO |"at": \d+,\s+"environments": '),
+    help="Output file.",
+)
 @click.option(
     "--history/--no-history",
     default=None,
@@ -35,7 +41,7 @@ def command(
     env_name: str | None,
     prometheus: str | None,
     form: str,
-    output: str | None,
+    output: Path | None,
     history: bool | None,
     as_json: bool,
 ) -> int:
@@ -62,7 +68,7 @@ def command(
     else:
         text = ""
     if output is not None:
-        _write(Path(output), text)
+        _write(output, text)
         console.note(f"wrote {output}")
     elif text:
         console.out(text, end="")

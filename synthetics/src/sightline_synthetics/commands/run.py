@@ -15,6 +15,7 @@ import click
 from sightline_core import atomic_files
 from sightline_core.console import Console
 from sightline_core.diagnostics import Diagnostic, has_errors
+from sightline_core.earlier_reports import JUNIT_FILE
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats import github
 from sightline_core.formats.option import resolve_format
@@ -44,7 +45,7 @@ if TYPE_CHECKING:
 @options.env_option
 @options.location_option
 @click.option("--send", is_flag=True, help="Send the results to Datadog or the local backend, as `serve` does.")
-@click.option("--junit", type=click.Path(dir_okay=False, path_type=Path), help="Write JUnit XML to this file.")
+@click.option("--junit", type=JUNIT_FILE, help="Write JUnit XML to this file.")
 @options.json_option
 def run(
     *,

@@ -16,6 +16,7 @@ import click
 
 from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.garbage_collector import collect_rarely
@@ -25,6 +26,7 @@ from sightline_core.quantities import count_of
 if TYPE_CHECKING:
     from sightline_audit.audit.model import Report
 
+_REPORT = ReportPath(r'<title>Monitor audit<|\A# Monitor audit\n|(\A|\n)[\d,]+ dead pages?[,\n]|"dead_pages": ')
 _FORMATS = {".html": "html", ".json": "json", ".md": "markdown", ".txt": "text"}
 
 
@@ -37,7 +39,7 @@ _FORMATS = {".html": "html", ".json": "json", ".md": "markdown", ".txt": "text"}
     "-o",
     "--output",
     "outputs",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=_REPORT,
     multiple=True,
     help="Also write the report to this .html, .md, .json or .txt file. Can be repeated.",
 )

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
+from sightline_core.earlier_reports import JUNIT_FILE
 from sightline_core.exit_codes import ExitCode
 from sightline_datadog.options import json_option
 
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 )
 @click.option("--timeline", is_flag=True, help="Print all states and notifications of each monitor.")
 @click.option("--require-fired", is_flag=True, help="Fail if no test triggers a monitor.")
-@click.option("--junit", type=click.Path(dir_okay=False, path_type=Path), help="Write a JUnit report to this file.")
+@click.option("--junit", type=JUNIT_FILE, help="Write a JUnit report to this file.")
 @json_option
 def command(
     *, files: tuple[Path, ...], pattern: str, timeline: bool, require_fired: bool, junit: Path | None, as_json: bool

@@ -10,6 +10,7 @@ import click
 
 from sightline_core import atomic_files
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.garbage_collector import collect_rarely
@@ -28,7 +29,9 @@ from sightline_core.outputs import shell
 @click.option("--env", metavar="NAME", help="Environment whose monitors are checked. Default: the only one, or prod.")
 @click.option("--set-env", is_flag=True, help="Also set DD_ENV to that environment, and each signal's OTLP endpoint.")
 @click.option("--data", type=click.Path(file_okay=False, path_type=Path), help="Keep the data in this new directory.")
-@click.option("--report", "file", type=click.Path(dir_okay=False, path_type=Path), help="Write the report as JSON.")
+@click.option(
+    "--report", "file", type=ReportPath(r'"exit_code": \d+,\s+"failures": '), help="Write the report as JSON."
+)
 @click.argument("words", nargs=-1, required=True, type=click.UNPROCESSED, metavar="-- COMMAND...")
 def command(
     words: tuple[str, ...],

@@ -9,14 +9,13 @@ from typing import Any
 import click
 
 from sightline_core.console import Console
+from sightline_core.earlier_reports import PLAN_FILE
 from sightline_vault.commands._options import build_request, configuration_options
 
 
 @click.command("plan", help=__doc__)
 @configuration_options
-@click.option(
-    "--out", type=click.Path(dir_okay=False, path_type=Path), help="Save the plan to this file, for `apply --plan`."
-)
+@click.option("--out", type=PLAN_FILE, help="Save the plan to this file, for `apply --plan`.")
 def command(
     spec: Path,
     reviewers: dict[str, Path],

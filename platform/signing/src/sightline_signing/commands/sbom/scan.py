@@ -11,6 +11,7 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
@@ -34,7 +35,7 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option(
     "-o",
     "--out",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=ReportPath('"uri": "pkg:github/anchore/grype@'),
     help="Also write the result for `sightline sign attest --type vulnerabilities`.",
 )
 @json_option

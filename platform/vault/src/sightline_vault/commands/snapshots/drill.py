@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
@@ -31,7 +32,7 @@ from sightline_vault.model.derived_names import PROGRAMS_FOLDER
     envvar="SIGHTLINE_SNAPSHOT",
     help="Key of the snapshot. Default: SIGHTLINE_SNAPSHOT, or the newest.",
 )
-@click.option("--report", type=click.Path(dir_okay=False, path_type=Path), help="Write a signed report to this file.")
+@click.option("--report", type=ReportPath("application/vnd.in-toto"), help="Write a signed report to this file.")
 @json_option
 def command(
     *,
