@@ -62,7 +62,7 @@ class Shop:
                     "load", "run", "--target", self.context.ports.url("storefront"), "--users", str(users),
                     "--rate", "0", "--visits", str(visits), "--seed", str(seed), "--run-id", run_id,
                     "--ledger", str(traffic.ledger(self.context)), "--max-fail-ratio", "1", "--max-p95", "60000",
-                    "--json",
+                    "--as", "customer", "--json",
                 ),
                 self.context.env,
                 self.folder / "logs" / "load.out",

@@ -82,7 +82,7 @@ def test_what_is_not_compared_is_named(tmp_path: Path) -> None:
 def test_a_run_does_not_pass_with_nothing_compared(tmp_path: Path, names: str, count: int) -> None:
     verdict = compare(tmp_path, report(measure(1)), measure(2, names, count))
     assert verdict.code == 2
-    assert verdict.reasons[0].startswith("nothing was compared")
+    assert verdict.reasons[0].startswith("no time was compared")
 
 
 def test_reports_of_both_releases_are_compared(tmp_path: Path) -> None:

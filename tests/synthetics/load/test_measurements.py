@@ -6,7 +6,7 @@ import random
 import msgpack  # type: ignore[import-untyped] # ships no types
 import pytest
 
-from sightline_synthetics.load.measurements import MAX_ENDPOINTS, MAX_ERRORS, OTHER, Tally, Timings
+from sightline_synthetics.load.measurements import MAX_ENDPOINTS, MAX_ERRORS, MAX_GROUPS, OTHER, Tally, Timings
 from sightline_synthetics.load.timeline import MAX_INTERVALS
 
 
@@ -43,9 +43,9 @@ def test_a_long_run_needs_no_more_memory() -> None:
     """A day with ever new names and errors; nothing is lost from the sums, nor from an endpoint with a threshold."""
     rng, tally = random.Random(1), Tally(frozenset({"GET /late"}))
     for number in range(10_000):
-        tally.add_request(number * 8.64, "GET", f"/{number}", rng.uniform(100, 110), error=f"error {number}")
+        tally.add_request(number * 8.64, "GET", f"page {number}", rng.uniform(100, 110), error=f"error {number}")
     tally.add_request(86_399, "GET", "/late", 7)
-    assert len(tally.endpoints) == MAX_ENDPOINTS + 2
+    assert len(tally.endpoints) == MAX_ENDPOINTS + MAX_GROUPS + 2
     assert len(tally.endpoints["", OTHER].counts) <= 101
     assert len(tally.failures.found) == MAX_ERRORS + 1
     assert len(tally.timeline.intervals) <= MAX_INTERVALS

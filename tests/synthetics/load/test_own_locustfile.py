@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from sightline_synthetics.load.report_files import FILES
+from sightline_synthetics.load.launcher import REPORT_FILES
 from sightline_telemetry import load_runs, traffic_tokens
 from tests.synthetics.load.kit import LENIENT, LOCUST, Answer, Asked, Desk, Target
 
@@ -69,7 +69,7 @@ def test_a_scenario_on_two_processes_is_evaluated_by_exact_times(desk: Desk) -> 
     assert run.data["thresholds"][0]["measured"] >= 1507
     assert len(run.data["reasons"]) == 1
     assert "own output" in run.err
-    assert {each.name for each in (desk.folder / "out").iterdir()} == set(FILES)
+    assert {each.name for each in (desk.folder / "out").iterdir()} == set(REPORT_FILES)
     assert json.loads((desk.folder / "out/report.json").read_text())["data"].items() > run.data.items()
     run.wait_until_gone()
 

@@ -19,7 +19,7 @@ def measure(*thresholds: str) -> Run:
         tally.add_request(0, "GET", "/a:b", 2)
         if number < 100:
             tally.add_request(0, "POST", "/a:b", number + 1, error="status 500" * (number < 7))
-    return Run(LoadSettings(thresholds=thresholds), tally)
+    return Run(LoadSettings(thresholds=thresholds, max_fail_ratio=0.1), tally)
 
 
 def test_1549_ms_are_not_within_1500() -> None:
@@ -86,7 +86,7 @@ def test_an_invalid_threshold_is_explained(text: str, why: str) -> None:
     ],
 )
 def test_a_missed_rate_fails_with_its_cause(visits: Visits, worker: Worker, advice: str) -> None:
-    run = replace(measure(), settings=LoadSettings(rate=50), users=4, workers=(worker,))
+    run = replace(measure(), settings=LoadSettings(rate=50, max_fail_ratio=0.1), users=4, workers=(worker,))
     run.tally.visits = visits
     verdict = evaluate(run)
     assert verdict.code is ExitCode.FAILED

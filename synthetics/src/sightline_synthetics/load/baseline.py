@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 _FALSE_ALARMS = 0.01
 """The chance that sampling alone fails a run; its comparisons share it (Bonferroni)."""
-_MIN_REQUESTS = {FAIL_RATIO: 30, "p50": 30, "p95": 200}
+_MIN_REQUESTS = {FAIL_RATIO: 10, "p50": 30, "p95": 200}
 _MIN_TOLERANCE_MS = 2.0
 _TAIL_SAMPLES_PER_S = 10
 """One hiccup slows all requests of its moment, so more than these say no more about the p95."""

@@ -104,7 +104,7 @@ def load() -> None:
     default=DEFAULT_MAX_FAIL_RATIO,
     show_default=True,
     type=FiniteRange(0, 1),
-    help="Maximum share of failed requests, 0 to 1.",
+    help="Maximum share of failed requests, 0 to 1. No endpoint may clearly exceed it.",
 )
 @click.option(
     "--max-p95",
@@ -113,7 +113,7 @@ def load() -> None:
     show_default=True,
     type=FiniteRange(0),
     metavar="MS",
-    help="Maximum 95th percentile of response times.",
+    help="Maximum 95th percentile of response times. No endpoint may clearly exceed it.",
 )
 @click.option(
     "--max-missed-ratio",
@@ -167,12 +167,10 @@ def load() -> None:
 @click.option(
     "--as",
     "traffic",
-    default=_DEFAULT.traffic,
-    show_default=True,
     type=click.Choice(["customer", "load", "synthetic"]),
-    help="Traffic type in the metrics. All but customer require SIGHTLINE_TRAFFIC_KEY.",
+    help="Traffic type in the metrics. Default: load if SIGHTLINE_TRAFFIC_KEY is set, which all but customer need.",
 )
-@click.option("--report", type=click.Path(file_okay=False), metavar="DIR", help="Write HTML, JSON and CSV reports.")
+@click.option("--report", type=launcher.REPORT_FOLDER, metavar="DIR", help="Write HTML, JSON and CSV reports.")
 @click.option("--json", "report_json", is_flag=True, help="Print JSON.")
 @_LOCUST_OPTION
 @click.option("--seed", default=_DEFAULT.seed, show_default=True, help="Shop: random seed.")
@@ -224,7 +222,7 @@ def run(
     if locustfile is None:
         values["ledger"] = str(Path(values["ledger"]).absolute())
     settings, given = _collect_settings(values, always={"ledger"} if locustfile is None else set())
-    launcher.require_traffic_key(settings, os.environ)
+    launcher.choose_traffic(settings, os.environ)
     if locustfile is None:
         launcher.require_reachable(target or "")
         launcher.require_writable(settings.ledger_path)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from sightline_core.earlier_reports import ReportPath
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.loopback import without_vendor_env
@@ -17,6 +18,12 @@ from sightline_synthetics.load.visit_ledger import Ledger
 
 LOCUSTFILE = Path(__file__).with_name("locustfile.py")
 WORKERS_WITHIN_S = 120
+TRAFFIC_KEY = "SIGHTLINE_TRAFFIC_KEY"
+REPORT_FILES = ("report.html", "report.json", "endpoints.csv", "timeline.csv")
+REPORT_FOLDER = ReportPath(
+    r'<title>Load test |"data": \{\s+"run_id": |\Amethod,name,requests,|\Asecond,asked_rate,',
+    lambda folder: [folder / name for name in REPORT_FILES],
+)
 _UNREACHABLE = "start the services, or check --target"
 
 
@@ -150,18 +157,21 @@ def require_listening(target: str) -> None:
         raise SightlineError("no response from the target", where=where, why=str(error), help=_UNREACHABLE) from error
 
 
-def require_traffic_key(settings: LoadSettings, environ: Mapping[str, str]) -> None:
-    """Check that the traffic can be marked.
+def choose_traffic(settings: LoadSettings, environ: Mapping[str, str]) -> str | None:
+    """Return the kind of traffic; None if there is neither a choice nor a key, so that each worker's key decides.
 
     Raises:
         SightlineError: the key is missing.
     """
-    if settings.traffic != "customer" and not environ.get("SIGHTLINE_TRAFFIC_KEY"):
+    if environ.get(TRAFFIC_KEY) or environ.get(f"{TRAFFIC_KEY}_FILE"):
+        return settings.traffic or "load"
+    if settings.traffic not in {None, "customer"}:
         raise SightlineError(
             f"cannot mark traffic as `{settings.traffic}`",
             why="the services only accept the mark with a key",
             help="set SIGHTLINE_TRAFFIC_KEY, or use `--as customer`",
         )
+    return settings.traffic
 
 
 def open_ledger(path: Path) -> Ledger:

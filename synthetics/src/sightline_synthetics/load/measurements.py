@@ -1,6 +1,7 @@
 """What a run measures, in bounded memory. Each worker sends what is new, and the master adds it up."""
 
 import math
+import re
 from collections import Counter
 from collections.abc import Iterable
 from copy import deepcopy
@@ -11,6 +12,8 @@ from typing import Any
 from sightline_synthetics.load.timeline import Interval, Timeline
 
 MAX_ENDPOINTS = 500
+MAX_GROUPS = 100
+"""The further endpoints, in whose names the IDs are masked."""
 MAX_ERRORS = 100
 MAX_TEXT = 300
 ON_TIME_S = 0.01
@@ -18,6 +21,7 @@ OTHER = "(other)"
 """The name for endpoints and errors beyond the limits."""
 SETUP = "set-up and tear-down"
 WARM_UP = "warm-up"
+_SEGMENT_WITH_ID = re.compile(r"(?<=/)(?!v[0-9]+(?:/|$))[^/0-9]*[0-9][^/]*")
 
 
 @dataclass(slots=True)
@@ -278,9 +282,17 @@ class Tally:
         key = (method, name)
         if key not in self.endpoints:
             if len(self.endpoints) >= MAX_ENDPOINTS and self.named.isdisjoint({name, f"{method} {name}"}):
-                key = ("", OTHER)
+                # Among all others, a dead endpoint would go unnoticed.
+                key = (method, mask_ids(name))
+                if key not in self.endpoints and len(self.endpoints) >= MAX_ENDPOINTS + MAX_GROUPS:
+                    key = ("", OTHER)
             self.endpoints.setdefault(key, Timings())
         return self.endpoints[key]
+
+
+def mask_ids(name: str) -> str:
+    """Return a path without its query, and with `[id]` for each segment that has a digit, except one like `v2`."""
+    return _SEGMENT_WITH_ID.sub("[id]", name.partition("?")[0])
 
 
 def _round_up(ms: float) -> int:

@@ -39,7 +39,7 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         "seconds": round(run.seconds, 3),
         "users": run.users,
         "seed": settings.seed,
-        "traffic": settings.traffic,
+        "traffic": settings.traffic or "customer",
         "ledger": None if run.bought is None else settings.ledger,
         "requests": _sum_up(tally.sum_all()),
         "rate": {"peak": settings.rate, "shape": settings.shape, "reached": verdict.rate_reached},

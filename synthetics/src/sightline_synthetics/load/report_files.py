@@ -4,6 +4,7 @@ import csv
 import io
 import os
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,13 +13,13 @@ from sightline_core.errors import SightlineError
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_synthetics.load import report
+from sightline_synthetics.load.launcher import REPORT_FILES, REPORT_FOLDER
 from sightline_synthetics.load.report_page import format_page
 from sightline_synthetics.load.verdict import Run, Verdict
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.settings import LoadSettings
 
-FILES = ("report.html", "report.json", "endpoints.csv", "timeline.csv")
 _ENDPOINT = (
     "method", "name", "requests", "failures", "fail_ratio", "p50_ms", "p95_ms", "p99_ms", "mean_ms", "max_ms",
     "slowest_trace_id",
@@ -42,8 +43,16 @@ def require_folder(settings: LoadSettings) -> None:
         raise _refuse(settings, "permission denied")
 
 
+def remove_reports(settings: LoadSettings) -> None:
+    """Delete those of an earlier run, unless they are the baseline. Only locust knows a locustfile's directory."""
+    if settings.report:
+        for file in REPORT_FOLDER.find_reports(Path(settings.report), filter(None, [settings.baseline])):
+            with suppress(OSError):
+                file.unlink()
+
+
 def write_reports(run: Run, verdict: Verdict) -> None:
-    """Write `FILES`, if the settings name a directory.
+    """Write `REPORT_FILES`, if the settings name a directory.
 
     Raises:
         SightlineError: one cannot be written.
@@ -58,7 +67,7 @@ def write_reports(run: Run, verdict: Verdict) -> None:
         as_csv(_INTERVAL, data["timeline"]),
     )
     try:
-        for name, text in zip(FILES, texts, strict=True):
+        for name, text in zip(REPORT_FILES, texts, strict=True):
             atomic_files.write_bytes(Path(run.settings.report, name), text.encode(errors="replace"))
     except OSError as error:
         raise _refuse(run.settings, str(error)) from error

@@ -47,7 +47,7 @@ class LoadSettings:
         stop_timeout: the seconds that visits get to finish at the end.
         user_classes: the names of the user classes that run; empty = all.
         run_id: names the run in traces, and is the prefix of idempotency keys; empty = random.
-        traffic: customer (without a token), load or synthetic.
+        traffic: customer (without a token), load or synthetic; None = load where the traffic key is set.
         max_fail_ratio, max_p95_ms: limits for all requests; None = not given, see `overall`.
         max_missed_ratio: the share of the due visits that may be missed.
         thresholds: see `parse_limit`.
@@ -73,7 +73,7 @@ class LoadSettings:
     stop_timeout: float = 20.0
     user_classes: tuple[str, ...] = ()
     run_id: str = ""
-    traffic: str = "customer"
+    traffic: str | None = None
     max_fail_ratio: float | None = None
     max_p95_ms: float | None = None
     max_missed_ratio: float = 0.01
@@ -203,7 +203,7 @@ def _read(name: str, kind: object, text: str) -> Any:
         return tuple(line.strip() for line in text.split("\n") if line.strip())
     if kind is bool:
         return text.lower() in {"true", "1"}
-    if kind is not str:
+    if kind not in {str, str | None}:
         return _read_number(name, kind, text)
     if name in _CHOICES and text not in _CHOICES[name]:
         raise ValueError(f"one of {', '.join(_CHOICES[name])}")

@@ -1,6 +1,7 @@
 """Makes thresholds of the SLOs that count requests, and applies them to the endpoints that each SLO covers."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -9,6 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_part
+from sightline_synthetics.load.endpoint_limits import check_endpoints
 from sightline_synthetics.load.measurements import OTHER, Tally, Timings
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit
 
@@ -27,8 +29,8 @@ class Objectives:
     usable: tuple[tuple[Slo, Requests], ...] = ()
     skipped: tuple[str, ...] = ()
 
-    def check(self, tally: Tally) -> tuple[list[Check], list[str]]:
-        """Return the results, and what was not checked."""
+    def check(self, tally: Tally, thresholds: Sequence[Limit] = ()) -> tuple[list[Check], list[str]]:
+        """Return the results, and what was not checked. For `thresholds`, see `check_endpoints`."""
         checks, notes = [], list(self.skipped)
         for slo, requests in self.usable:
             goal = (f"p{slo.objective:.12g}", round((requests.within_s or 0) * 1000, 6))
@@ -36,14 +38,18 @@ class Objectives:
             limit = Limit.of(measure, value, "--slo", f"SLO {slo.key}")
             scope, groups = ", ".join(requests.included), dict[str, Timings]()
             together = f"all but {', '.join(requests.excluded)}" if requests.excluded and not scope else scope
+            covered = {}
             for key, timings in sorted(tally.endpoints.items()):
                 name = " ".join(key).strip()
                 if name == OTHER and (scope or requests.excluded):
                     notes.append(f"SLO {slo.key}: not checked for the endpoints in {OTHER}; group URLs with `name=`")
                 elif _matches(name, requests.included or ("*",)) and not _matches(name, requests.excluded):
                     groups.setdefault(name if _BY_ENDPOINT & set(slo.by) else together, Timings()).merge(timings)
+                    covered[key] = timings
             results = [check for name, timings in groups.items() if (check := limit.apply(name, timings))]
             checks += results
+            if not any(check.reason for check in results):
+                checks += check_endpoints(limit, covered, thresholds)
             if not results:
                 notes.append(f"SLO {slo.key}: not checked: no endpoint matches `{scope or '*'}`")
             elif labels := sorted(set(slo.by) - _BY_ENDPOINT):

@@ -99,12 +99,17 @@ class Limit:
         return Check(self, endpoint, measured, reason, self._is_clear(timings))
 
     def _is_clear(self, timings: Timings) -> bool:
-        if self.measure == FAIL_RATIO:
-            return is_beyond_chance(timings.failures, self.value * timings.requests)
-        if not self.measure.startswith("p"):
+        if self.measure in {"mean", "max"}:
             return self.measure == "max" or timings.requests >= _MIN_REQUESTS_FOR_MEAN
+        bad, total, share = self.count_bad(timings)
+        return is_beyond_chance(bad, share * total)
+
+    def count_bad(self, timings: Timings) -> tuple[int, int, float]:
+        """Return the failed or slow requests, all requests, and the allowed share; not for `mean` and `max`."""
+        if self.measure == FAIL_RATIO:
+            return timings.failures, timings.requests, self.value
         slow = sum(count for microseconds, count in timings.counts.items() if microseconds > self.value * 1000)
-        return is_beyond_chance(slow, (1 - float(self.measure[1:]) / 100) * timings.counts.total())
+        return slow, timings.counts.total(), 1 - float(self.measure[1:]) / 100
 
     def read(self, timings: Timings) -> float | None:
         """Return the measured value; None if nothing was measured."""

@@ -7,12 +7,15 @@ from typing import TYPE_CHECKING
 
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
+from sightline_synthetics.load.endpoint_limits import check_endpoints
 from sightline_synthetics.load.measurements import SETUP, WARM_UP, Tally
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import (
     EACH,
     FAIL_RATIO,
+    P95,
     Check,
+    Limit,
     RequestsResult,
     check_limits,
     find_strictest,
@@ -151,7 +154,7 @@ def check_overall(run: Run) -> list[Check]:
 def find_clear_failure(run: Run) -> str:
     """Return a threshold that a run in progress exceeds by more than chance; empty if there is none."""
     settings, tally = run.settings, run.tally
-    checks = _check_limits(run) + run.objectives.check(tally)[0]
+    checks = _check_limits(run) + _check_each_endpoint(run) + run.objectives.check(tally, settings.limits)[0]
     for check in checks + check_overall(run):
         if check.clear:
             return check.reason
@@ -162,7 +165,7 @@ def find_clear_failure(run: Run) -> str:
 
 def _check(run: Run) -> tuple[list[Check], list[str], list[str]]:
     """Return the results of thresholds, SLOs and baseline, what they left out, and which of them checked nothing."""
-    checks, notes = run.objectives.check(run.tally)
+    checks, notes = run.objectives.check(run.tally, run.settings.limits)
     unchecked = []
     if run.objectives.usable and not checks:
         unchecked.append("no SLO was checked; name the requests after their routes with `name=`")
@@ -171,8 +174,24 @@ def _check(run: Run) -> tuple[list[Check], list[str], list[str]]:
     elif run.baseline:
         compared, left_out = run.baseline.check(run.tally, run.seconds, run.settings.tolerance)
         checks, notes = checks + compared, notes + left_out
-        unchecked += [] if compared else ["nothing was compared with the baseline; use longer runs of the same tasks"]
-    return _check_limits(run) + checks, notes, unchecked
+        if all(check.limit.measure == FAIL_RATIO for check in compared):
+            unchecked.append("no time was compared with the baseline; use longer runs of the same tasks")
+    return _check_limits(run) + _check_each_endpoint(run) + checks, notes, unchecked
+
+
+def _find_overall(run: Run, measure: str) -> Limit:
+    """Return the strictest limit of all requests together, which `FAIL_RATIO` and `P95` always have."""
+    limits = [*run.settings.overall, *run.settings.limits]
+    return find_strictest((limit for limit in limits if not limit.endpoint), measure)
+
+
+def _check_each_endpoint(run: Run) -> list[Check]:
+    """Return the endpoints that clearly exceed a limit which all requests together keep."""
+    checks = []
+    for limit in (_find_overall(run, FAIL_RATIO), _find_overall(run, P95)):
+        if (together := limit.apply("", run.tally.sum_all())) and not together.reason:
+            checks += check_endpoints(limit, run.tally.endpoints, run.settings.limits)
+    return checks
 
 
 def _check_limits(run: Run) -> list[Check]:
@@ -194,11 +213,11 @@ def _check_setup(run: Run) -> list[str]:
     setup = run.tally.left_out[SETUP].sum_all()
     together = run.tally.sum_all()
     together.merge(setup)
-    limits = [limit for limit in run.settings.overall if limit.measure == FAIL_RATIO]
-    replacements = [limit for limit in run.settings.limits if not limit.endpoint]
-    check = find_strictest(limits or replacements, FAIL_RATIO).apply("with those of the tasks", together)
+    limit = _find_overall(run, FAIL_RATIO)
+    check = limit.apply("with those of the tasks", together)
     if not setup.failures or check is None or not check.reason:
-        return []
+        dead = check_endpoints(limit, run.tally.left_out[SETUP].endpoints, run.settings.limits)
+        return [f"in {SETUP}, {each.reason}" for each in dead]
     return [f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed; {check.reason}"]
 
 

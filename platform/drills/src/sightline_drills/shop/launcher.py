@@ -178,7 +178,7 @@ def _seed_history(context: RunContext, backend: Backend) -> None:
     done = context.sightline(
         "load", "run", "--target", context.ports.url("storefront"), "--users", "2", "--rate", "0",
         "--visits", str(SAMPLE_VISITS), "--seed", str(context.options.seed), "--max-fail-ratio", "0",
-        "--max-p95", "60000", "--ledger", str(context.folder / "sample.jsonl"),
+        "--max-p95", "60000", "--as", "customer", "--ledger", str(context.folder / "sample.jsonl"),
         timeout=START_TIMEOUT_S,
     )  # fmt: skip
     if done.code:

@@ -1,7 +1,6 @@
 """One process's part of a run: it starts the visits, measures them, reports to the controller, and ends them."""
 
 import math
-import os
 import re
 import time
 from collections import deque
@@ -61,7 +60,7 @@ class Generator:
         spawned: whether locust has started all users.
     """
 
-    def __init__(self, runner: Runner, order: dict[str, Any]) -> None:
+    def __init__(self, runner: Runner, order: dict[str, Any], traffic_key: str) -> None:
         self.settings = settings = LoadSettings.from_env(order["settings"])
         self.tally = Tally(frozenset(limit.endpoint for limit in settings.limits))
         # Servers commonly take keys of up to 64 such characters.
@@ -84,8 +83,10 @@ class Generator:
         if order["late_s"] is not None:
             self.share(order["workers"])
         self._headers, self._marked_at = RunHeaders(settings.run_id, tuple(order["targets"])), -math.inf
-        if settings.traffic != "customer" and not os.environ.get("SIGHTLINE_TRAFFIC_KEY"):
-            self.close(0, left=f"it has no SIGHTLINE_TRAFFIC_KEY to mark its traffic as `{settings.traffic}`")
+        self._traffic_key = traffic_key
+        if settings.traffic not in {None, "customer"} and not traffic_key:
+            advice = "give it the key, or use `--as customer`"
+            self.close(0, left=f"it has no SIGHTLINE_TRAFFIC_KEY to mark its traffic as `{settings.traffic}`; {advice}")
         gevent.spawn(self._run)
 
     @property
@@ -230,11 +231,11 @@ class Generator:
             self.tally.visits.longest_s = max(self.tally.visits.longest_s, seconds)
 
     def _refresh_headers(self) -> RunHeaders:
-        kind, key = self.settings.traffic, os.environ.get("SIGHTLINE_TRAFFIC_KEY")
+        kind, key = self.settings.traffic, self._traffic_key
         if kind != "customer" and key and time.time() > self._marked_at + _TOKEN_LIFE_S / 2:
             self._marked_at = time.time()
             token = traffic_tokens.create_token(
-                "load" if kind == "load" else "synthetic", key, int(time.time()) + _TOKEN_LIFE_S
+                "synthetic" if kind == "synthetic" else "load", key, int(time.time()) + _TOKEN_LIFE_S
             )
             self._headers = replace(self._headers, token=token)
         return self._headers

@@ -3,7 +3,7 @@
 import os
 import sys
 from collections.abc import Callable
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, NoReturn
@@ -25,13 +25,14 @@ from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, sc
 from sightline_synthetics.load.in_locust.controller import Controller, list_workers
 from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
 from sightline_synthetics.load.in_locust.shutdown import ProcessState, Shutdown
-from sightline_synthetics.load.launcher import require_traffic_key
+from sightline_synthetics.load.launcher import TRAFFIC_KEY, choose_traffic
 from sightline_synthetics.load.locust_socket import Channel
 from sightline_synthetics.load.pacer import LATE_S
-from sightline_synthetics.load.report_files import require_folder
+from sightline_synthetics.load.report_files import remove_reports, require_folder
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import Objectives, read_objectives
 from sightline_synthetics.redirects import Redirect, find_redirect
+from sightline_telemetry.secret_variables import read_secret
 
 if TYPE_CHECKING:
     from locust.env import Environment
@@ -55,6 +56,7 @@ class Session(ProcessState):
         self._shutdown = Shutdown(self)
         self._objectives = Objectives()
         self._stopping = False
+        self._traffic_key = ""
 
     @property
     def settings(self) -> LoadSettings:
@@ -83,6 +85,9 @@ class Session(ProcessState):
 
     def refuse(self, error: SightlineError) -> NoReturn:
         """End the process with an error."""
+        if "--worker" not in sys.argv:
+            with suppress(SightlineError):  # the settings themselves may be the error
+                remove_reports(self.settings)
         self._shutdown.refuse(error)
 
     def _wrap_task(self, execute: Callable[..., None]) -> Callable[..., None]:
@@ -107,9 +112,11 @@ class Session(ProcessState):
         for kind in (START, SHARE, FINISH, REPORT):
             runner.register_message(kind, self._on_message)
         try:
+            self._traffic_key = read_secret(os.environ, TRAFFIC_KEY)
             if not isinstance(runner, WorkerRunner):
+                remove_reports(self.settings)
                 scenarios.choose_users(environment, self.settings)
-                require_traffic_key(self.settings, os.environ)
+                choose_traffic(self.settings, os.environ)
                 require_folder(self.settings)
                 if self.settings.slos:
                     self._objectives = read_objectives(self.settings)
@@ -122,7 +129,8 @@ class Session(ProcessState):
         gevent.spawn(self._watch)
 
     def _plan(self) -> LoadSettings:
-        settings, environment = self.settings, self.environment
+        settings = replace(self.settings, traffic=choose_traffic(self.settings, os.environ))
+        environment = self.environment
         if settings.duration or environment.shape_class is not None:
             return settings
         return replace(settings, duration=float(environment.parsed_options.run_time or 0))
@@ -146,7 +154,7 @@ class Session(ProcessState):
 
     def _on_message(self, msg: Message, **_: object) -> None:
         if msg.type == START:
-            self.generator = Generator(self.environment.runner, msg.data)
+            self.generator = Generator(self.environment.runner, msg.data, self._traffic_key)
             self._expect_end(self.generator.settings)
         elif msg.type == REPORT and self.controller is not None:
             self.controller.receive(msg.node_id, msg.data)
