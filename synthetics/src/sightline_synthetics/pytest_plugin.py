@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from sightline_synthetics.journeys.addresses import find_page_url
 from sightline_synthetics.secret_values import read_secret
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def visit(page: Page, base_url: str | None, pytestconfig: pytest.Config) -> Any:
     """Return the `Visit` of a test. With pytest alone, its steps and budgets do nothing."""
     current = pytestconfig.stash.get(VISIT, None) or SimpleNamespace(
-        url=lambda path: (base_url or "").rstrip("/") + path,
+        url=lambda path: find_page_url(base_url or "", path),
         step=lambda *_, **__: nullcontext(),
         secret=lambda name: read_secret(name, os.environ),
         allow_status=lambda *_: None,

@@ -39,6 +39,24 @@ def requests(page):
     page.request.post("/api", form={"a": "b ä&"}, params={"q": "c d"})
     page.request.get("/api/moved")
 """
+GATED = """
+from playwright.sync_api import expect
+from sightline_synthetics.journeys import journey
+
+GATE = {"extra_http_headers": {"X-Gate": "open"}}
+
+def look(page):
+    page.goto("/login")
+    expect(page).to_have_url("login")
+
+exposed = journey("exposed", context=GATE)(look)
+allowed = journey("allowed", context=GATE, origins=["OTHER"])(look)
+
+@journey("calls", context=GATE)
+def calls(page):
+    page.request.get("/api")
+    page.request.get("OTHER/logo")
+"""
 CONFTEST = """
 import os, pytest
 
@@ -164,3 +182,20 @@ def test_what_only_pytest_does_is_never_exact(tmp_path: Any) -> None:
     assert [one.get("blockedRequestPatterns") for one in options] == [["*://ads.example/*"], None]
     assert [one["retry"]["count"] for one in options] == [0, 1]
     assert tests["german-it"]["config"]["request"]["headers"] == {"x-monitor": "yes"}
+
+
+@pytest.mark.costly
+def test_a_test_keeps_the_targets_path_and_gives_no_header_to_a_third_party(tmp_path: Any) -> None:
+    with serve_http({"/logo": (200, {}, b"")}) as other:
+        (tmp_path / "gated.py").write_text(GATED.replace("OTHER", other.url))
+        page = (200, {"Content-Type": "text/html"}, f"<img src={other.url}/logo>".encode())
+        with serve_http({"/desk/login": page, "/desk/api": page}) as site:
+            tests, reports = compile_all(tmp_path, f"{site.url}/desk")
+    statuses = {name: test["status"] for name, test in tests.items()}
+    assert statuses == {"exposed": "paused", "allowed": "live", "calls": "live"}
+    assert other.url in json.dumps(reports["exposed"]["settings"])
+    opened, (checked,) = tests["allowed"]["config"]["request"], tests["allowed"]["steps"]
+    assert opened["url"] == checked["params"]["value"] == f"{site.url}/desk/login"
+    requests = [step["request"] for step in tests["calls"]["config"]["steps"]]
+    sent = [(request["url"], "x-gate" in request["headers"]) for request in requests]
+    assert sent == [(f"{site.url}/desk/api", True), (f"{other.url}/logo", False)]

@@ -42,6 +42,9 @@ def compile_journey(journey: Journey, observed: Mapping[str, Any], destination: 
         {"type": "text", "name": name, "pattern": "{{ uuid }}", "example": _EXAMPLE_UUID} for name in observed["uuids"]
     ]
     settings = [*_list_access(journey, observed["context"]), *_list_fixtures_and_rules(journey)]
+    if others := ", ".join(observed["exposed_to"]):
+        why = f"Datadog cannot keep them from {others}; list each in `block`, or in `origins` to allow it"
+        settings.append(unsupported("context.extra_http_headers", why, needed=True))
     if settings:
         note = approximated("settings", f"it may act differently: see {', '.join(item.what for item in settings)}")
         report = tuple(StepReport(step.name, (*step.items, note)) for step in report)

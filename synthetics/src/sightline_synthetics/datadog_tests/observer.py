@@ -16,6 +16,7 @@ from unittest.mock import patch
 from playwright import sync_api
 from playwright.sync_api import APIResponse, Error, Locator
 
+from sightline_core.http_client import find_origin
 from sightline_synthetics.datadog_tests.events import (
     OUTSIDE_STEPS,
     Assert,
@@ -29,6 +30,8 @@ from sightline_synthetics.datadog_tests.locators import Element, locate
 from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
 from sightline_synthetics.datadog_tests.translation import translate
 from sightline_synthetics.datadog_tests.variables import Values
+from sightline_synthetics.journeys.own_headers import is_private
+from sightline_synthetics.journeys.trace_headers import is_blocked
 from sightline_synthetics.library_internals import require_internals
 
 _CLASSES = (
@@ -64,6 +67,8 @@ class Observer:
         self._patches = ExitStack()
         self._busy = False
         self._options = dict(visit.context._impl_obj._options)  # noqa: SLF001 - no public way back
+        if headers := visit.own_headers.find_for(visit.context):
+            self._options["extraHTTPHeaders"] = [{"name": name, "value": value} for name, value in headers.items()]
         self._options |= {"storageState": True} if any(visit.context.storage_state().values()) else {}
 
     def __enter__(self) -> Self:
@@ -89,7 +94,17 @@ class Observer:
         values = Values(self._visit.target, self._visit.secrets, list(self._python.sources.values()))
         # Only these values, because the others may be secret.
         public = {name: value if name == "viewport" else bool(value) for name, value in self._options.items()}
-        return {**asdict(translate(self._events, values, self._options)), "context": public}
+        translation = translate(self._events, values, {**self._options, "origins": self._visit.network.origins})
+        exposed_to = self._list_third_parties() if any(map(is_private, translation.access.get("headers", ()))) else []
+        return {**asdict(translation), "context": public, "exposed_to": exposed_to}
+
+    def _list_third_parties(self) -> list[str]:
+        """Return the other origins that a page or a redirect has led to."""
+        visit = self._visit
+        asked = {event.url.partition("?")[0] for event in self._events if isinstance(event, Request)}
+        urls = {wait.url for wait in visit.network.waits if wait.url.partition("?")[0] not in asked}
+        sent = {find_origin(url) for url in urls if not is_blocked(url, visit.block)}
+        return sorted(sent - visit.network.origins.names)
 
     def _patch(self, holder: object, name: str, value: object) -> None:
         self._patches.enter_context(patch.object(holder, name, value))

@@ -9,6 +9,7 @@ from urllib.parse import quote_plus
 
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
 from sightline_synthetics.datadog_tests.variables import VARIABLE, Values
+from sightline_synthetics.journeys.addresses import resolve
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.request import guess_type
 
@@ -29,7 +30,7 @@ _LEFT_OUT = "Python's `assert` does not run at Datadog, and is left out; use `ex
 
 
 def compile_request(request: Request, draft: Draft, context: Json) -> Json:
-    """Return the request as Datadog takes it; `context` has the options of the browser.
+    """Return the request as Datadog takes it; `context` has the options of the browser, and the site's `origins`.
 
     Raises:
         UnsupportedError: Datadog cannot send it.
@@ -42,7 +43,8 @@ def compile_request(request: Request, draft: Draft, context: Json) -> Json:
         url += ("&" if "?" in url else "?") + (
             draft.text(params) if isinstance(params, str) else _encode(params, draft)
         )
-    fields = compile_access(context, draft.values)
+    at_site = context["origins"].contains(resolve(draft.values.target, request.url))
+    fields = compile_access(context, draft.values) if at_site else {}
     own = {name.lower(): _fill_header(name, value, draft) for name, value in given.get("headers", {}).items()}
     body = _compile_body(given, own.get("content-type", "").partition(";")[0].lower(), draft)
     fields |= write_request(request.method, url, fields.get("headers", {}) | own, body, draft.notes)

@@ -3,10 +3,11 @@
 import json
 import re
 from typing import TYPE_CHECKING, Any
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urlsplit
 
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
 from sightline_synthetics.datadog_tests.variables import VARIABLE, Values
+from sightline_synthetics.journeys.addresses import resolve
 
 if TYPE_CHECKING:
     from sightline_synthetics.datadog_tests.locators import Element
@@ -43,7 +44,7 @@ class Draft:
     def url(self, url: str) -> str:
         """Return a URL of the journey as an absolute one, with variables."""
         if not re.match(r"https?://", url, re.IGNORECASE):
-            url = urljoin(self.values.target, url)
+            url = resolve(self.values.target, url)
         if not re.match(r"https?://", url, re.IGNORECASE):
             raise UnsupportedError("Datadog only opens http:// and https://")
         password = urlsplit(url).password

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sightline_core.http_client import find_origin
+from sightline_synthetics.journeys.own_headers import MARK, OwnHeaders, lower_names
 
 if TYPE_CHECKING:
     from playwright.sync_api import CDPSession
@@ -49,11 +50,17 @@ def make_listener(handle: Callable[[Any], None]) -> Callable[[Any], None]:
     return listen
 
 
+def is_blocked(url: str, patterns: Iterable[str]) -> bool:
+    """Whether a journey's `block` applies to a URL."""
+    return any(fnmatchcase(url, re.sub(r"[?\[]", r"[\g<0>]", pattern)) for pattern in patterns)
+
+
 class HeaderInjection:
     """Adds headers to the requests of a browser, which runs one journey at a time, and blocks requests."""
 
-    def __init__(self, devtools: CDPSession) -> None:
-        self.devtools = devtools
+    def __init__(self, devtools: CDPSession, own: OwnHeaders) -> None:
+        self.devtools, self._own = devtools, own
+        self._patterns: list[str] = []
         self._origins = Origins(frozenset())
         self._block: tuple[str, ...] = ()
         self._take_headers: Callable[[], dict[str, str]] = dict
@@ -61,20 +68,26 @@ class HeaderInjection:
 
     def start(self, origins: Origins, take_headers: Callable[[], dict[str, str]], block: tuple[str, ...]) -> None:
         """Call `take_headers` for each request to the origins; they replace headers of the same name."""
-        self._take_headers = take_headers
-        if (origins, block) != (self._origins, self._block):
-            self._origins, self._block = origins, block
-            patterns = [*(f"{name}/*" for name in origins.names), *block]
+        self._origins, self._take_headers, self._block = origins, take_headers, block
+        self.update_patterns()
+
+    def update_patterns(self) -> None:
+        """Pause only the requests that may need a change. Any request may have a mark to remove."""
+        patterns = ["*"] if self._own.marked else [*(f"{name}/*" for name in sorted(self._origins.names)), *self._block]
+        if patterns != self._patterns:
+            self._patterns = patterns
             self.devtools.send("Fetch.enable", {"patterns": [{"urlPattern": pattern} for pattern in patterns]})
 
     def _on_paused(self, event: dict[str, Any]) -> None:
         request, command = event["request"], "Fetch.continueRequest"
         answer: dict[str, Any] = {"requestId": event["requestId"]}
-        if any(fnmatchcase(request["url"], re.sub(r"[?\[]", r"[\g<0>]", pattern)) for pattern in self._block):
+        if is_blocked(request["url"], self._block):
             command, answer["errorReason"] = "Fetch.failRequest", "BlockedByClient"
-        elif self._origins.contains(request["url"]):
-            added = {name.lower(): value for name, value in self._take_headers().items()}
-            kept = {name: value for name, value in request["headers"].items() if name.lower() not in added}
+        else:
+            mark, added = lower_names(request["headers"]).get(MARK), {}
+            if self._origins.contains(request["url"]):
+                added = self._own.find(mark) | lower_names(self._take_headers())
+            kept = {name: value for name, value in request["headers"].items() if name.lower() not in {MARK, *added}}
             answer["headers"] = [{"name": name, "value": value} for name, value in {**kept, **added}.items()]
         # The page may have cancelled the request, or the browser may be gone, which the journey's next call shows.
         with suppress(Exception):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import BrowserContext, Page, expect
 
+from sightline_synthetics.journeys.addresses import find_page_url
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
 from sightline_synthetics.journeys.playwright_traces import MIN_PASSWORD_LENGTH
@@ -17,6 +18,7 @@ from sightline_synthetics.secret_values import Redactor, read_secret
 
 if TYPE_CHECKING:
     from sightline_synthetics.journeys.network import Network
+    from sightline_synthetics.journeys.own_headers import OwnHeaders
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 
 MIN_WAIT_S = 10.0
@@ -31,6 +33,8 @@ class BrowserVisit:
 
     page: Page
     context: BrowserContext
+    own_headers: OwnHeaders
+    block: tuple[str, ...]
 
     def __init__(
         self,
@@ -56,7 +60,11 @@ class BrowserVisit:
 
     def url(self, path: str) -> str:
         """Return the URL of `path` at the target."""
-        return self.target.rstrip("/") + path
+        return find_page_url(self.target, path)
+
+    def is_target(self, base_url: str) -> bool:
+        """Whether a `base_url` is the target. Any other one works as it does in Playwright."""
+        return base_url.rstrip("/") == self.target.rstrip("/")
 
     def secret(self, name: str) -> str:
         """Return a secret, and redact it from now on."""
