@@ -62,6 +62,13 @@ def test_a_secret_is_replaced_wherever_it_appears() -> None:
     assert '"/?p=" + quote_plus(visit.secret("BUY_PASSWORD"))' in conversion.text
 
 
+def test_a_token_in_an_address_becomes_a_secret() -> None:
+    conversion = convert('page.goto("https://shop.test/?keyword=printer&access_token=made%2Bup-42")')
+    assert "made" not in repr(conversion)
+    assert '"/?keyword=printer&access_token=" + visit.secret("BUY_TOKEN")' in conversion.text
+    assert [hidden.locator for hidden in conversion.secrets] == ["the address, after `access_token=`"]
+
+
 def test_only_urls_at_the_target_become_paths() -> None:
     urls = ("https://me:pw@shop.test/a?b=1#c", "https://shop.test.example/", "https://shop.test:8443/")
     text = convert(*(f"page.goto({url!r})" for url in urls), target="https://Shop.test:443/start").text

@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import find_origin, is_http_url, without_credentials
+from sightline_core.http_client import find_origin, is_http_url
 from sightline_synthetics.recorder.redaction import HiddenField, hide_secrets
 from sightline_synthetics.recorder.script import Script, read_script, read_text, split_call
 
@@ -166,8 +166,6 @@ def _make_relative(script: Script, origin: str) -> str:
         ).body
         if "@" in address.netloc:
             script.notes.append(f"the credentials in a URL at {url_origin} were left out")
-        if without_credentials(path) != path:
-            script.notes.append(f"the URL {without_credentials(path)} may have a secret; check the file")
     return origin or site
 
 

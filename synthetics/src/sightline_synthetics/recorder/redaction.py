@@ -1,4 +1,4 @@
-"""Replaces what was typed into password-like fields by references to secrets."""
+"""Replaces what was typed into password-like fields, and the tokens in URLs, by references to secrets."""
 
 import ast
 import re
@@ -6,8 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce
 from typing import Any
-from urllib.parse import quote, quote_plus
+from urllib.parse import quote, quote_plus, unquote, unquote_plus
 
+from sightline_core.secret_names import is_secret
 from sightline_synthetics.recorder.script import read_text, split_call
 
 _KINDS = {
@@ -21,6 +22,7 @@ _KINDS = {
 _TYPING = frozenset({"fill", "type", "press_sequentially"})
 _MIN_SUBSTRING_LENGTH = 6
 """A shorter secret is replaced only where it is a whole value: in a longer text, it is probably chance."""
+_PARAMETER = re.compile(rf"[?&#]([\w.-]+)=([^&#\s]{{{_MIN_SUBSTRING_LENGTH},}})")
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +50,11 @@ def hide_secrets(statements: Sequence[ast.stmt], prefix: str) -> list[HiddenFiel
             fields.setdefault(name, subject)
             editing = (locator, name)
             call.args[0] = _refer(name)
+    for text in (read_text(node) or "" for statement in statements for node in ast.walk(statement)):
+        for parameter, value in _PARAMETER.findall(text):
+            if is_secret(parameter, value) and names.keys().isdisjoint({value, unquote(value), unquote_plus(value)}):
+                names[value] = _find_free_name(f"{prefix}_TOKEN", fields)
+                fields[names[value]] = ast.Name(f"the address, after `{parameter}=`")
     if names:
         replacer = _Replacer(names)
         for statement in statements:
