@@ -129,14 +129,14 @@ def test_a_baseline_is_compared_without_the_setup(tmp_path: Path) -> None:
 
 def test_failures_of_the_set_up_and_of_tasks_count_together() -> None:
     tally = Tally()
-    for phase, requests in ((SETUP, 500), ("", 500)):
+    for phase, requests in ((SETUP, 300), ("", 700)):
         for number in range(requests):
             tally.add_request(0, "GET", "/", 1, error="503" if number < 9 else "", phase=phase)
     assert evaluate(Run(LoadSettings(max_fail_ratio=0.01), tally)).code == 1
     assert evaluate(Run(LoadSettings(max_fail_ratio=0.02), tally)).code == 0
     assert evaluate(Run(LoadSettings(thresholds=("fail_ratio <= 2%",)), tally)).code == 0
     [reason] = evaluate(Run(LoadSettings(thresholds=("fail_ratio <= 1.5%",)), tally)).reasons
-    assert reason.startswith(f"9 of 500 requests of {SETUP} failed; ")
+    assert reason.startswith(f"9 of 300 requests of {SETUP} failed; ")
     assert reason.endswith("with those of the tasks: fail_ratio 1.80%, limit 1.50%, set by --threshold")
 
 
