@@ -3,15 +3,19 @@
 from dataclasses import dataclass, field
 
 from sightline_slo.canary.analysis import analyse
-from sightline_slo.canary.indicators import Indicator, Layout, Line
+from sightline_slo.canary.indicators import Indicator, Layout, Line, SlowRequests
 from sightline_slo.canary.model import Question, Trace
 
 NOW = 1_800_000_000
+STALL_MS = 2000
 
 
 @dataclass(frozen=True)
 class Traffic:
-    """So many requests, failures and answers with 4xx in each minute, from `first` to `last` minutes ago."""
+    """So many requests and failures in each minute, from `first` to `last` minutes ago.
+
+    The `rejected` ones are answered with `status`. The `stalled` ones take `STALL_MS`, and the others `ms`.
+    """
 
     version: str
     first: int
@@ -23,6 +27,8 @@ class Traffic:
     instance: str = "pod"
     rejected: int = 0
     ms: int = 40
+    status: str = "4xx"
+    stalled: int = 0
 
     def list_minutes(self, now=NOW):
         return [now - 60 * ago for ago in range(self.first, self.last - 1, -1)]
@@ -54,8 +60,9 @@ class Memory:
         self.requests.append(list(queries))
         lines = []
         for part in self.traffic:
-            counts = {("total", "2xx"): part.total - part.rejected, ("total", "4xx"): part.rejected}
-            counts |= {("bad", "5xx"): part.bad, ("ms", "2xx"): part.total * part.ms}
+            counts = {("total", "2xx"): part.total - part.rejected, ("total", part.status): part.rejected}
+            counts |= {("bad", "5xx"): part.bad, ("stalled", "2xx"): part.stalled}
+            counts["ms", "2xx"] = (part.total - part.stalled) * part.ms + part.stalled * STALL_MS
             seconds = [second // times.step * times.step for second in part.list_minutes()]
             for (query, status), count in counts.items():
                 if count and query in queries:
@@ -67,6 +74,9 @@ class Memory:
     def read_processes(self, _indicator, _question, _times, _layout):
         return self.processes
 
+    def select_slow(self, _indicator, _end, find_limit):
+        return SlowRequests(find_limit(0.1), {"stalled": 1})
+
     def find_trace(self, _indicator, _question, _times, endpoint):
         self.requests.append("trace")
         return Trace(f"of {endpoint}", "")
@@ -74,7 +84,7 @@ class Memory:
 
 def indicator(*traffic, key="billing-availability", budget=0.005, place="", services=("billing",), **fields):
     source = Memory(list(traffic), fields.pop("processes", []))
-    fields = {"requests": {"total": 1}, "seconds": {"ms": 0.001}, **fields}
+    fields = {"requests": {"total": 1}, "timed": {"total": 1}, "seconds": {"ms": 0.001}, **fields}
     return Indicator(key, place, frozenset(services), source, budget, {"bad": 1}, {"total": 1}, **fields)
 
 

@@ -9,6 +9,7 @@ from sightline_core.cli import run
 from tests.slo.canary.builders import Traffic, new, stable
 
 SLOW_NS = 900_000_000
+STATUSES = {"3xx": 302, "4xx": 401}
 SPEC = """\
 version: sightline/v1
 service: {service}
@@ -29,6 +30,10 @@ RELEASES = {
     "built": [USUAL, Traffic("1.1+Build 7", 15, 1, 20, 15)],
     "staged": [USUAL, new(20, env="staging")],
     "rejecting": [USUAL, new(20, rejected=20)],
+    "redirecting": [USUAL, new(20, rejected=20, status="3xx")],
+    "grpc": [USUAL, new(20, rejected=20)],
+    "stalling": [stable(50, 0, first=30), new(50, 1)],
+    "silent": [USUAL, stable(20, 0, first=30, endpoint="/a"), new(20)],
     "one-route": [stable(200, 0, first=20), stable(6, 0, 20, endpoint="/a"), new(100), new(3, 3, endpoint="/a")],
     "probed": [stable(20, 0, 30, endpoint="/healthz"), new(20, endpoint="/healthz")],
     "dying": [USUAL, new(20)],
@@ -36,7 +41,7 @@ RELEASES = {
     "stepped": [],
     "small": [],
 }
-"""The bad requests of `slow` are slow; all others fail."""
+"""The bad requests of `slow` and `stalling` are slow; all others fail."""
 _IDS = itertools.count(1)
 
 
@@ -50,11 +55,13 @@ def send_spans(backend, service, traffic):
         method = "GET" if "health" in part.endpoint else "POST"
         common = {"service": service, "name": "flask.request", "resource": f"{method} {part.endpoint}"}
         for second, number in itertools.product(part.list_minutes(now), range(part.total)):
-            is_slow = number < part.bad and service == "slow"
+            is_slow = number < part.bad and service in {"slow", "stalling"}
             span = {"trace_id": next(_IDS), "span_id": 1, "start": second * 10**9, "metrics": {"_dd.top_level": 1}}
             span |= {"error": int(number < part.bad and not is_slow), "duration": SLOW_NS if is_slow else 10**7}
-            status = 500 if span["error"] else 401 if number < part.rejected else 200
+            status = 500 if span["error"] else STATUSES[part.status] if number < part.rejected else 200
             span["meta"] = meta | {"http.status_code": str(status)}
+            if service == "grpc":
+                span["meta"] = meta | {"grpc.status.code": "StatusCode.OK" if status == 200 else "UNAUTHENTICATED"}
             traces.append([common | span])
     answer = backend.send("agent", "PUT", "/v0.4/traces", msgpack.encode(traces), content_type="application/msgpack")
     assert answer.status == 200

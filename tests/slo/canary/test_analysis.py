@@ -168,8 +168,8 @@ def test_an_undecided_look_reads_the_events_once():
     assert slo.source.requests == [["bad", "total"]]
 
 
-@table(("bad", "verdict"), {"good": (0, NO_WORSE), "bad": (9, WORSE)})
-def test_durations_that_cannot_be_read_change_no_verdict(monkeypatch, bad, verdict):
+@table(("bad", "verdict"), {"good": (0, Verdict.TOO_LITTLE_DATA), "bad": (9, WORSE)})
+def test_durations_that_cannot_be_read_delay_only_a_pass(monkeypatch, bad, verdict):
     original = Memory.read
 
     def read(source, queries, times, layout):
@@ -179,7 +179,7 @@ def test_durations_that_cannot_be_read_change_no_verdict(monkeypatch, bad, verdi
 
     monkeypatch.setattr(Memory, "read", read)
     report = look(indicator(stable(), new(bad=bad)))
-    assert (report.verdict, report.notes) == (verdict, ("The durations were not read: status 429",))
+    assert (report.verdict, report.signals[-1].reason) == (verdict, "the durations could not be read: status 429")
 
 
 @table(("routes", "has_instances"), {"many groups": (300, True), "too many": (3500, False)})

@@ -78,8 +78,19 @@ def test_rejections_are_found_although_the_slo_leaves_them_out(canary, releases,
     assert (code, "(50 %) with 4xx" in data["summary"]) == (1, True)
 
 
-def test_the_mean_duration_is_a_note(canary):
-    assert "Its requests take 678 ms on average, against 10 ms in 1.0." in canary("slow")[1]["notes"]
+@table(
+    ("service", "code", "said"),
+    {
+        "longer on average": ("slow", 3, "its requests take 678 ms on average, against 10 ms in 1.0"),
+        "a few that stall": ("stalling", 3, "(2 %) of its requests take longer than 60 ms"),
+        "a silent route": ("silent", 3, "requests expected on post_/a"),
+        "redirects": ("redirecting", 1, "(100 %) with 3xx"),
+        "rejected calls by gRPC": ("grpc", 1, "(100 %) with 4xx"),
+    },
+)
+def test_what_an_slo_of_availability_does_not_count(canary, service, code, said):
+    found, data = canary(service, "--slo", f"{service}-availability")
+    assert (found, said in data["summary"]) == (code, True), data
 
 
 @table(

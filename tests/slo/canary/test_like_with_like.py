@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from sightline_slo.canary.labels import list_version_options, read_route, read_status, read_version, suggest_labels
-from sightline_slo.canary.model import Process, Verdict
+from sightline_slo.canary.model import SIGNALS, Process, Verdict
 from sightline_slo.canary.restarts import judge_restarts
 from sightline_slo.canary.text import format_text
 from sightline_slo.canary.waiting import wait_for_verdict
@@ -23,11 +23,11 @@ EXPORTS = [stable(30, 6, endpoint="/export"), new(300, 60, endpoint="/export")]
         "a broken route": ([*BUSY, stable(12, 0), new(4, 4)], WORSE, "/pay is worse by itself"),
         "a route broken in both": ([*BUSY, stable(12, 12), new(4, 4)], NO_WORSE, ""),
         "a suspect route": ([*BUSY, stable(3, 0), new(1, 1, 4, 2)], TOO_LITTLE, "/pay may be broken"),
-        "one failure on a rare route": ([*BUSY, stable(3, 0), new(1, 1, 5, 5)], NO_WORSE, ""),
+        "one failure on a rare route": ([*BUSY, stable(2, 0), new(1, 1, 5, 5)], NO_WORSE, ""),
         "a new route that is broken": ([*BUSY, new(4, 4)], WORSE, "/pay is worse by itself"),
         "a route that only the new version gets now": ([*BUSY, stable(12, 0, last=16), new(4, 4)], WORSE, "/pay is"),
         "and that has always failed": ([*BUSY, stable(12, 12, last=16), new(4, 4)], NO_WORSE, ""),
-        "a route that the new version never answers": ([*BUSY, stable(12, 0)], NO_WORSE, "no request there: /pay"),
+        "a rare route without a request": ([*BUSY, stable(2, 0)], NO_WORSE, "no request there: /pay"),
         "renamed routes": ([stable(endpoint="/v1"), new(endpoint="/v2")], NO_WORSE, ""),
         "renamed and worse": ([stable(endpoint="/v1"), new(bad=9, endpoint="/v2")], WORSE, ""),
         "fails before it has a route": ([*BUSY, stable(1, 1, endpoint="UNKNOWN"), new(300, 300, endpoint="UNKNOWN")],
@@ -60,7 +60,6 @@ EXPORTS = [stable(30, 6, endpoint="/export"), new(300, 60, endpoint="/export")]
         "an added route rejects": ([*BUSY, new(4, rejected=4)], NO_WORSE, ""),
         "a renamed route rejects": ([*BUSY, stable(12, 0), new(4, rejected=4, endpoint="/v2")], WORSE, "on /v2"),
         "gets more of a rejected route": ([*BUSY, stable(30, 0, rejected=20), new(300, rejected=200)], NO_WORSE, ""),
-        "much slower": ([stable(), new(ms=240)], NO_WORSE, "240 ms on average, against 40 ms in 1.0"),
         "a slow start": ([stable(), new(), new(0, 30, 15, 11)], WORSE, "a longer --warm-up"),
         "no routes": ([stable(endpoint=""), new(endpoint="")], NO_WORSE, "Read without routes"),
         "no instances": ([stable(instance=""), new(instance="")], NO_WORSE, "Read without instances"),
@@ -76,7 +75,6 @@ def test_verdict(traffic, verdict, said):
     ("traffic", "absent"),
     {
         "bad all the time": ([stable(), new(bad=30)], "--warm-up"),
-        "more of a slow route": ([*BUSY, stable(30, 0, ms=900), new(900, ms=900)], "on average"),
         "a short burst of one pod": ([*PODS, stable(0, 300, 9, 8, instance="a"), new(400)], "Left out"),
     },
 )
@@ -133,11 +131,16 @@ CRASHING = [process(15, 0, 12, 9, 5), *[process(80, version="1.0")] * 3]
     {
         "restarts": (indicator(stable(), new(), processes=CRASHING), "restarts"),
         "4xx": (indicator(stable(), new(rejected=100)), "4xx"),
+        "3xx": (indicator(stable(), new(rejected=100, status="3xx")), "3xx"),
+        "5xx": (indicator(stable(), new(rejected=100, status="5xx")), "5xx"),
+        "silent-routes": (indicator(*BUSY, stable(12, 0)), "silent-routes"),
+        "duration": (indicator(stable(), new(ms=240)), "duration"),
     },
 )
 def test_a_signal_can_be_switched_off(slo, signal):
-    other = "4xx" if signal == "restarts" else "restarts"
-    assert look(slo, ignored=(other,)).verdict is WORSE
+    stopped = look(slo, ignored=tuple(other for other in SIGNALS if other != signal))
+    assert stopped.verdict in {WORSE, TOO_LITTLE}
+    assert stopped.summary.endswith(f"add --ignore {signal}.") == (signal != "restarts")
     report = look(slo, ignored=(signal,))
     assert (report.verdict, f"Not checked for {signal}: it is switched off." in format_text(report)) == (NO_WORSE, True)
 
@@ -198,6 +201,8 @@ TIMED_OUT = {"pass_on_timeout": True, "deadline": NOW}
         "failures so far": (indicator(*SMALL, new(0, 6, 20, 20), new(0, 3, 10, 10)), "beyond the tolerance so far"),
         "pods differ": (indicator(*UNEVEN, new(1000, 19), new(0, 1, 9, 9)), "beyond the tolerance so far"),
         "failures just now": (indicator(*SMALL, new(0, 8, 1)), "does not apply"),
+        "slow": (indicator(stable(90, 0), new(10, first=30, ms=400)), "400 ms on average"),
+        "a silent route": (indicator(*SMALL, stable(30, 0, endpoint="/a")), "expected on /a"),
         "a dead SLO": (indicator(), "sent nothing"),
     },
 )
@@ -274,7 +279,16 @@ def test_the_forecast_is_kept():
         "a ServiceMonitor": ({"endpoint": "http", "exported_endpoint": "/a", "status": "200"}, "/a", "2xx"),
         "the name of a port": ({"endpoint": "http", "status": "200"}, "", "2xx"),
         "a path as the endpoint": ({"endpoint": "/a", "method": "GET"}, "GET /a", ""),
-        "jobs": ({"status": "ok"}, "", ""),
+        "jobs": ({"status": "done"}, "", ""),
+        "Istio's gRPC": ({"response_code": "200", "grpc_response_status": "16"}, "", "4xx"),
+        "Istio's HTTP": ({"response_code": "302", "grpc_response_status": ""}, "", "3xx"),
+        "a client that gave up": ({"response_code": "0"}, "", "4xx"),
+        "Linkerd": ({"status_code": "200", "grpc_status": "14"}, "", "5xx"),
+        "gRPC's own metrics": ({"grpc_method": "a.B/C", "grpc_status": "PERMISSION_DENIED"}, "a.B/C", "4xx"),
+        "Micrometer": ({"statusCode": "UNAUTHENTICATED"}, "", "4xx"),
+        "OpenTelemetry's RPC": ({"rpc_method": "a.B/C", "rpc_response_status_code": "OK"}, "a.B/C", "2xx"),
+        "a number that need not be gRPC's": ({"code": "3"}, "", ""),
+        "not modified": ({"status": "304"}, "", "2xx"),
     },
 )
 def test_routes_and_statuses(labels, route, status):

@@ -20,9 +20,13 @@ METRIC = "http_server_request_duration_seconds"
 WAIT = waiting.wait_for_verdict
 
 
-def pod(labels, *, first=0, last=MINUTES, requests=((200, "/orders", 100),), ms=40, metric=METRIC, info=None):
-    """A process that runs between two minutes. It gets so many requests of each status and route in 30 seconds."""
-    return SimpleNamespace(labels=labels, first=first, last=last, requests=requests, ms=ms, metric=metric, info=info)
+def pod(labels, *, first=0, last=MINUTES, requests=((200, "/orders", 100),), ms=40, metric=METRIC, **more):
+    """A process that runs between two minutes. It gets so many requests of each status and route in 30 seconds.
+
+    `info` has the labels of its `target_info`, and `buckets` how many of each 100 requests are within each bound.
+    """
+    more = {"info": None, "buckets": {}, **more}
+    return SimpleNamespace(labels=labels, first=first, last=last, requests=requests, ms=ms, metric=metric, **more)
 
 
 def stable(labels='service_version="1"', **fields):
@@ -36,7 +40,39 @@ LIVES = ((0, 2), (2.5, 4), (4.5, 6), (7, MINUTES))
 HASH = "rollouts_pod_template_hash"
 ISTIO = {"metric": "istio_requests_total"}
 NGINX = {"metric": "nginx_ingress_controller_requests"}
+FAST = {"0.05": 90, "0.1": 100, "0.5": 100, "1.0": 100, "+Inf": 100}
+STALLING = {"0.05": 88, "0.1": 98, "0.5": 98, "1.0": 100, "+Inf": 100}
+GATEWAY = 'reporter="source",namespace="istio-system",pod="gateway-5c8f9d7b64-x2kq9",version="2"'
+CALLER = 'reporter="source",namespace="web",pod="web-6b7f9c5d4-b7z2w"'
+PAYING = ((200, "/orders", 100), (200, "/pay", 100))
+
+
+def called(caller, namespace, version, more="", **fields):
+    """What Istio's proxy in a caller's pod counts."""
+    labels = f'{caller},destination_workload_namespace="{namespace}",destination_version="{version}"{more}'
+    return pod(labels, first=-30 if version == "1" else 0, **ISTIO, **fields)
+
+
 RELEASES = {
+    "redirecting": [*stable(), pod(NEW, requests=[(302, "/orders", 100)])],
+    "caching": [*stable(), pod(NEW, requests=[(304, "/orders", 100)])],
+    "silent": [*stable(requests=PAYING), pod(NEW)],
+    "stalling": [*stable(buckets=FAST), pod(NEW, ms=55, buckets=STALLING)],
+    "as-fast": [*stable(buckets=FAST), pod(NEW, buckets=FAST)],
+    "other-buckets": [*stable(buckets=FAST), pod(NEW, buckets={"0.25": 100, "+Inf": 100})],
+    "gateway": [called(GATEWAY, "shop-prod", "1"), called(GATEWAY, "shop-staging", "2")],
+    "two-callers": [
+        *(called(caller, "shop", "1") for caller in (GATEWAY, CALLER)),
+        *(called(caller, "shop", "2", requests=FAILING) for caller in (GATEWAY, CALLER)),
+    ],
+    "only-the-caller": [called(GATEWAY, "shop", "1"), called(CALLER, "shop", "1")],
+    **{
+        f"grpc-{code}": [
+            called(CALLER, "shop", "1", ',grpc_response_status="0"'),
+            called(CALLER, "shop", "2", f',grpc_response_status="{code}"'),
+        ]
+        for code in (0, 13, 16)
+    },
     "good": [*stable(), pod(NEW)],
     "crashing": [*stable(), *(pod(NEW, first=first, last=last) for first, last in LIVES)],
     "new-ids": [*stable(), *(pod(f'service_version="2",instance="{at}"', first=at, last=end) for at, end in LIVES)],
@@ -85,6 +121,8 @@ def write_history():
                     labels = f'{{job="{job}",{one.labels},http_route="{route}",http_response_status_code="{status}"}}'
                     if one.metric == METRIC:
                         values[f"{METRIC}_sum{labels}"] = number * count * one.ms / 1000
+                    for bound, within in one.buckets.items():
+                        values[f'{METRIC}_bucket{labels[:-1]},le="{bound}"}}'] = number * count * within // 100
                     values[f"{one.metric}{'_count' * (one.metric == METRIC)}{labels}"] = number * count
                 for name, value in values.items():
                     series.setdefault(name, []).append(f"{name} {value} {second}\n")
@@ -144,7 +182,13 @@ def events(metric, selector):
         "a new ID at each start": ("new-ids", [], "worse", 6, "restarted 2 times"),
         "a rare series shows no second restart": ("one-restart", [], "too_little_data", 12, "restarted 1 time"),
         "rejecting": ("rejecting", [], "worse", 4, "(100 %) with 4xx"),
-        "slow": ("slow", [], "no_worse", 6, "240 ms on average, against 40 ms"),
+        "slow": ("slow", [], "too_little_data", 12, "240 ms on average, against 40 ms"),
+        "a few stall": ("stalling", [], "too_little_data", 12, "(2 %) of its requests take longer than 500 ms"),
+        "as fast": ("as-fast", [], "no_worse", 6, ""),
+        "other buckets": ("other-buckets", [], "no_worse", 6, ""),
+        "redirecting": ("redirecting", [], "worse", 4, "(100 %) with 3xx"),
+        "not modified": ("caching", [], "no_worse", 6, ""),
+        "a silent route": ("silent", [], "too_little_data", 12, "requests expected on /pay"),
         "only probes": ("probed", [], "too_little_data", 12, "only health checks and scrapes"),
         "the label of Rollouts": ("hash", ["--version", "84d5cc"], "worse", 4, "than 6b7f9c"),
         "the hash in the pod's name": ("pod", ["--version", "84d5cc"], "worse", 4, "than 6b7f9c"),
@@ -185,6 +229,24 @@ def test_queries_of_a_team(server, wait, *, service, version, sli, said):
     assert (data["verdict"], said in data["summary"]) == ("worse", True), data
 
 
+@table(
+    ("service", "version", "verdict", "said"),
+    {
+        "only in staging, behind the gateway of both": ("gateway", "2", "too_little_data", "it has sent nothing"),
+        "callers in two namespaces": ("two-callers", "2", "worse", "more bad events than 1"),
+        "the version of a caller": ("only-the-caller", "2", "too_little_data", "it has sent nothing"),
+        "the hash of a caller": ("only-the-caller", "6b7f9c5d4", "too_little_data", "it has sent nothing"),
+        "calls that succeed": ("grpc-0", "2", "no_worse", ""),
+        "calls that are refused": ("grpc-16", "2", "worse", "(100 %) with 4xx"),
+        "calls that fail with the HTTP status 200": ("grpc-13", "2", "worse", "(100 %) with 5xx"),
+    },
+)
+def test_what_the_callers_count_in_istio(server, wait, *, service, version, verdict, said):
+    sli = events(ISTIO["metric"], f'job="{service}"')
+    data, _ = wait(server, service, "--version", version, "--env", "prod", sli=sli)
+    assert (data["verdict"], said in data["summary"]) == (verdict, True), data
+
+
 @pytest.fixture(scope="module", params=MAJORS)
 def native_server(request, tmp_path_factory):
     def write(job, version, first, slow, restarts=()):
@@ -195,11 +257,16 @@ def native_server(request, tmp_path_factory):
             samples[BEGAN + second] = {0.04: steps * (100 - slow), 0.29: steps, 0.9: steps * slow}
         return labels | {"instance": version, "http_route": "/orders"}, samples
 
-    kinds = {"fast": (0, ()), "slow": (30, ()), "dying": (0, (150, 270))}
+    kinds = {"fast": (0, ()), "slow": (30, ()), "stalling": (2, ()), "dying": (0, (150, 270))}
     series = [write(job, "1", -30, 0) for job in kinds] + [write(job, "2", 0, *kinds[job]) for job in kinds]
     with start(request, tmp_path_factory.mktemp("native"), flags=FLAGS[request.param]) as made:
         write_histograms(made, series)
         yield made
+
+
+def test_stalls_in_a_native_histogram(native_server, wait):
+    data, _ = wait(native_server, "stalling", sli="{otel: {native: true}}")
+    assert (data["verdict"], "of its requests take longer than" in data["summary"]) == ("too_little_data", True), data
 
 
 @table(

@@ -7,11 +7,12 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.names import normalize_tag_value
+from sightline_slo.canary.duration_reading import read_duration_signal
 from sightline_slo.canary.evidence import add_evidence
 from sightline_slo.canary.indicators import Indicator
 from sightline_slo.canary.model import HOUR_S, Question, Report
 from sightline_slo.canary.release import read_release
-from sightline_slo.canary.verdict import decide, make_undecided
+from sightline_slo.canary.verdict import add_signal, decide, make_undecided
 
 MAX_AGE_S = 23 * HOUR_S
 """Of a rollout, so that it and the hour before it have a point for each minute."""
@@ -53,5 +54,6 @@ def analyse(indicators: Sequence[Indicator], question: Question, now: int, *, is
     release = read_release(indicators, question, now)
     report, rollout = decide(release, question, is_last=is_last)
     if rollout and (is_last or report.is_final):
-        return add_evidence(report, release, rollout, question, now)
+        report = add_signal(report, read_duration_signal(release.slos, rollout, question, now))
+        return add_evidence(report, release, rollout, question)
     return report

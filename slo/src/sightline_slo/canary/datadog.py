@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from statistics import median
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -30,6 +31,7 @@ from sightline_slo.canary.indicators import (
     Layout,
     Line,
     Range,
+    SlowRequests,
     Terms,
     UnsplittableError,
     add_terms,
@@ -45,8 +47,11 @@ LATE_S = 60
 LOCAL_LATE_S = 20
 RESTARTS_METRIC = "kubernetes.containers.restarts"
 _DURATION_METRIC = "http.server.request.duration"
-_STATUS_TAGS = ("http.status_code", "http.status_class", "http.response.status_code", "status_class", "status_code")
-_TRACE_TAGS = ("resource_name", "http.status_code")
+_STATUS_TAGS = (
+    "http.status_code", "http.status_class", "http.response.status_code", "status_class", "status_code",
+    "rpc.grpc.status_code", "rpc.response.status_code",
+)  # fmt: skip
+_TRACE_TAGS = ("resource_name", "http.status_code", "rpc.grpc.status_code")
 _OTHER_TAGS = ("http.route", "http.request.method", *_STATUS_TAGS)
 _HOST = "host"
 """Trace metrics have no tag for the pod."""
@@ -158,6 +163,19 @@ class DatadogSource:
             processes.append(Process(own, name, points[0][0], points[-1][0], tuple(restarts)))
         return processes
 
+    def select_slow(self, indicator: Indicator, end: int, find_limit: Callable[[float], float]) -> SlowRequests | None:
+        """See `Source.select_slow`. Datadog refuses the query for a distribution whose percentiles are not enabled."""
+        timed = next(query for query in indicator.timed if isinstance(query, tree.MetricQuery))
+        text = roll_up(canonical(replace(timed, aggregator="p99", by=(), calls=())), _SURVEY_STEP_S)
+        [result] = read_series(self.transport, [text], end - HOUR_S, end)
+        if isinstance(result, Failed) and not result.refused:
+            raise result.as_error(f"read {timed.metric}")
+        percentiles = [value for line in _list_lines(result) for value in line.points.values()]
+        if not percentiles:
+            return None
+        limit_s = round(find_limit(median(percentiles)), 3)
+        return SlowRequests(limit_s, {replace(timed, condition=tree.Condition(">", limit_s)): 1})
+
     def find_trace(self, indicator: Indicator, question: Question, times: Range, endpoint: str) -> Trace | None:
         """See `Source.find_trace`."""
         search = _build_search(indicator, question, self.env)
@@ -195,8 +213,7 @@ def _add_queries(indicator: Indicator, body: Mapping[str, Any]) -> Indicator:
     selected = [tag.partition(":") for query in slo.queries for tag in list_selected_tags(query.where)]
     measured = frozenset(value for key, _, value in selected if key == "service")
     if isinstance(first := next(iter(total), None), tree.MetricQuery):
-        requests, seconds = _list_signal_terms(first)
-        indicator = replace(indicator, requests=requests, seconds=seconds)
+        indicator = _add_signal_terms(indicator, first)
     return replace(indicator, budget=target.budget, bad=bad, total=total, measured=measured)
 
 
@@ -214,18 +231,19 @@ def _list_terms(expression: tree.Expression | None) -> Terms:
     raise UnsplittableError("its queries are not sums of counts")
 
 
-def _list_signal_terms(total: tree.MetricQuery) -> tuple[Terms, Terms]:
-    """Return the terms for `Indicator.requests` and `Indicator.seconds`."""
+def _add_signal_terms(indicator: Indicator, total: tree.MetricQuery) -> Indicator:
+    """Return an SLO with its `requests`, `timed` and `seconds`."""
     requests = replace(total, where=_drop_status(total.where))
     operation = total.metric.removesuffix(".by_http_status").removesuffix(".hits")
     is_distribution = total.aggregator == "count"
-    if not (is_distribution or (is_trace_metric(operation) and operation != total.metric)):
-        return {requests: 1}, {}
-    seconds = replace(requests, aggregator="sum", metric=operation, condition=None)
-    if is_trace_metric(operation):
+    is_traced = is_trace_metric(operation) and (is_distribution or operation != total.metric)
+    timed = replace(requests, aggregator="count", metric=operation, condition=None)
+    if is_traced:
         # The distribution has no status.
-        return {replace(seconds, metric=f"{operation}.hits"): 1}, {seconds: 1}
-    return {requests: 1}, {seconds: 1} if operation == _DURATION_METRIC else {}
+        requests = replace(timed, aggregator="sum", metric=f"{operation}.hits")
+    elif not (is_distribution and operation == _DURATION_METRIC):
+        return replace(indicator, requests={requests: 1})
+    return replace(indicator, requests={requests: 1}, timed={timed: 1}, seconds={replace(timed, aggregator="sum"): 1})
 
 
 def _drop_status(where: tree.All) -> tree.All:

@@ -1,6 +1,6 @@
 """An SLO as sums of counters, and what the canary needs from the source that has them."""
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
@@ -69,6 +69,14 @@ class Layout:
     from_proxy: bool = False
 
 
+@dataclass(frozen=True, slots=True)
+class SlowRequests:
+    """The terms that count the requests that take longer than a limit."""
+
+    limit_s: float
+    terms: Terms
+
+
 class Source(Protocol):
     """A server with metrics. The newest `late_s` seconds of its data may be incomplete.
 
@@ -91,6 +99,12 @@ class Source(Protocol):
     def read_processes(self, indicator: Indicator, question: Question, times: Range, layout: Layout) -> list[Process]:
         """Return the instances of the service, as far as the source knows them."""
 
+    def select_slow(self, indicator: Indicator, end: int, find_limit: Callable[[float], float]) -> SlowRequests | None:
+        """Return the timed requests beyond a limit, or the next bound of a bucket; None if they cannot be counted.
+
+        `find_limit` gives the limit for the 99th percentile of the hour before the Unix time `end`, both in seconds.
+        """
+
     def find_trace(self, indicator: Indicator, question: Question, times: Range, endpoint: str) -> Trace | None:
         """Return a bad request of the new version, if possible of this endpoint."""
 
@@ -105,7 +119,8 @@ class Indicator:
         measured: the services that its queries select.
         problem: why it cannot be judged; it then has no terms.
         requests: counts its requests with their status, also those that `total` leaves out for their status.
-        seconds: adds up the durations of these requests, if they are measured.
+        timed: counts these requests in a histogram of their durations, which need not exist.
+        seconds: adds up those durations.
     """
 
     key: str
@@ -118,6 +133,7 @@ class Indicator:
     measured: frozenset[str] = frozenset()
     problem: str = ""
     requests: Terms = field(default_factory=dict)
+    timed: Terms = field(default_factory=dict)
     seconds: Terms = field(default_factory=dict)
 
 

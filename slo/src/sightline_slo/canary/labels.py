@@ -3,18 +3,24 @@
 import re
 from collections.abc import Iterable, Mapping, Sequence
 
+from sightline_core.grpc_statuses import find_grpc_code
 from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import join_names
+from sightline_slo.canary.environments import names_other_stage
 
 type Labels = Mapping[str, str]
 
 VERSION_LABELS = ("service_version", "service.version", "version", "app_kubernetes_io_version")
-POD_LABELS = ("pod", "pod_name", "kubernetes_pod_name", "k8s_pod_name", "k8s.pod.name")
+POD_LABELS = ("pod", "pod_name", "kubernetes_pod_name", "k8s_pod_name", "k8s.pod.name", "dst_pod")
 INSTANCE_LABELS = (*POD_LABELS, "exported_instance", "service_instance_id", "service.instance.id", "instance")
-_GRPC_STATUS_LABELS = ("grpc_code", "rpc_grpc_status_code", "rpc.grpc.status_code")
+_GRPC_STATUS_LABELS = (
+    "grpc_response_status", "grpc_code", "grpc_status", "grpc_status_code", "rpc_grpc_status_code",
+    "rpc.grpc.status_code",
+)  # fmt: skip
 STATUS_LABELS = (
     "http_response_status_code", "http.response.status_code", "http_status_code", "http.status_code", "status_class",
-    "response_code", "status_code", "status", "code", *_GRPC_STATUS_LABELS,
+    "response_code", "status_code", "statusCode", "status", "code", "rpc_response_status_code",
+    "rpc.response.status_code", *_GRPC_STATUS_LABELS,
 )  # fmt: skip
 ENV_LABELS = (
     "deployment_environment_name", "deployment.environment.name", "deployment_environment", "deployment.environment",
@@ -26,6 +32,12 @@ PLACE_LABELS = (
     "service.namespace", "stage",
 )  # fmt: skip
 """These stand for the environment if a series has none, but may have any other name, such as that of a team."""
+DESTINATION_LABELS = (
+    "destination_workload_namespace", "destination_service_namespace", "dst_namespace", "exported_namespace",
+)  # fmt: skip
+"""The namespace of the service in the metrics of Istio, Linkerd and ingress-nginx. `namespace` is that of the proxy."""
+_UNKNOWN = "unknown"
+"""What Istio writes for a label whose value it does not know."""
 _PATH_LABELS = (
     "http_route", "http.route", "span_name", "span.name", "http_target", "route", "uri", "handler", "path", "url_rule",
     "exported_endpoint",
@@ -41,11 +53,10 @@ _HASH = "[bcdfghjklmnpqrstvwxz2456789]{5,10}"
 """The alphabet is that of `SafeEncodeString` in k8s.io/apimachinery."""
 _POD_NAME = re.compile(rf".+-({_HASH})-[a-z0-9]{{1,5}}")
 _STATUS = re.compile(r"[1-5](\d\d|xx|XX)")
-_GRPC_REJECTIONS = {
-    "InvalidArgument": "3", "NotFound": "5", "AlreadyExists": "6", "PermissionDenied": "7", "ResourceExhausted": "8",
-    "FailedPrecondition": "9", "OutOfRange": "11", "Unimplemented": "12", "Unauthenticated": "16",
-}  # fmt: skip
-"""The codes that say what 4xx says, with their numbers."""
+_NOT_MODIFIED = "304"
+_GRPC_OK = "0"
+_GRPC_FAILURES = {"2", "4", "13", "14", "15"}
+"""Unknown, DeadlineExceeded, Internal, Unavailable and DataLoss are like 5xx, and the other errors like 4xx."""
 NGINX_LABELS = ("canary",)
 """Only the canary's requests have it. The other labels of ingress-nginx describe its controller."""
 _NGINX = "nginx_ingress_controller_"
@@ -83,12 +94,46 @@ def read_route(labels: Labels) -> str:
 
 
 def read_status(labels: Labels, names: Iterable[str] = STATUS_LABELS) -> str:
-    """Return the class of the status, such as `4xx`; empty if none is known."""
-    if code := next((labels[name] for name in names if _STATUS.fullmatch(labels.get(name, ""))), ""):
-        return f"{code[0]}xx"
-    if code := pick_label(labels, _GRPC_STATUS_LABELS):
-        return "4xx" if code in _GRPC_REJECTIONS or code in _GRPC_REJECTIONS.values() else "other"
+    """Return the class of the status, such as `4xx`, also for gRPC; empty if none is known. 304 is no redirect."""
+    values = [labels[name] for name in names if labels.get(name)]
+    named = [value for value in values if not value.isdecimal()]
+    # The HTTP status of a call by gRPC is 200, whatever its result.
+    if call := find_grpc_code(pick_label(labels, _GRPC_STATUS_LABELS)):
+        return _classify_call(call)
+    if code := next(filter(_STATUS.fullmatch, values), None):
+        return "2xx" if code == _NOT_MODIFIED else f"{code[0]}xx"
+    if labels.get("response_code") == "0":
+        return "4xx"  # Istio's code for a client that has given up, for which nginx writes 499.
+    if call := next(filter(None, map(find_grpc_code, named)), None):
+        return _classify_call(call)
     return ""
+
+
+def _classify_call(code: str) -> str:
+    if code == _GRPC_OK:
+        return "2xx"
+    return "5xx" if code in _GRPC_FAILURES else "4xx"
+
+
+def read_env(labels: Labels) -> str:
+    """Return the environment of the service, or else its place; empty if neither is known."""
+    stated = pick_label(labels, ENV_LABELS)
+    if places := [labels[name] for name in DESTINATION_LABELS if labels.get(name)]:
+        place = next((name for name in places if name != _UNKNOWN), "")
+        # The stated environment may be that of a gateway, which serves several.
+        return place if not stated or names_other_stage(place, stated) else stated
+    # The job of OTLP metrics is `namespace/name`.
+    return stated or pick_label(labels, PLACE_LABELS) or labels.get("job", "").rpartition("/")[0]
+
+
+def is_of_caller(labels: Labels) -> bool:
+    """Whether the proxy of a caller or a gateway has counted a series, which then has the labels of that pod."""
+    return labels.get("reporter") in {"source", "waypoint"} or labels.get("direction") == "outbound"
+
+
+def describes_callee(name: str) -> bool:
+    """Whether a label of Istio or Linkerd is about the service that was called."""
+    return name.startswith(("destination_", "dst_"))
 
 
 def read_instance(labels: Labels, names: Iterable[str]) -> str:

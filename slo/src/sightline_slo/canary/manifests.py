@@ -10,7 +10,7 @@ from hashlib import sha256
 from sightline_kube.builders import CONTAINER_SECURITY, Json, build_object, build_pod_security
 from sightline_kube.network_policies import build_network_policy, build_pod_peer, build_ports
 from sightline_slo.canary.model import MINUTE_S, Verdict
-from sightline_slo.canary.server import HEALTH_PATH, OPTIONAL_ARGUMENTS, VERDICT_PATH, count_looks
+from sightline_slo.canary.server import HEALTH_PATH, MEMORY_LIMIT, OPTIONAL_ARGUMENTS, VERDICT_PATH, count_looks
 
 NAME = "sightline-canary"
 PORT = 4292
@@ -114,7 +114,7 @@ def build_deployment(installation: Installation) -> Json:
         "ports": [{"name": "http", "containerPort": PORT}],
         "readinessProbe": {"httpGet": {"path": HEALTH_PATH, "port": PORT}},
         "livenessProbe": {"httpGet": {"path": HEALTH_PATH, "port": PORT}, "initialDelaySeconds": 30},
-        "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": "1Gi"}},
+        "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": MEMORY_LIMIT}},
         "securityContext": CONTAINER_SECURITY,
     }
     pod: Json = {

@@ -14,8 +14,13 @@ DEFAULT_WAIT_S = 30 * MINUTE_S
 NO_VERSION = ""
 """The version of events that have no such tag."""
 RESTARTS = "restarts"
+REDIRECTS = "3xx"
 CLIENT_ERRORS = "4xx"
-SIGNALS = (RESTARTS, CLIENT_ERRORS)
+SERVER_ERRORS = "5xx"
+STATUSES = (CLIENT_ERRORS, REDIRECTS, SERVER_ERRORS)
+SILENT_ROUTES = "silent-routes"
+DURATION = "duration"
+SIGNALS = (RESTARTS, *STATUSES, SILENT_ROUTES, DURATION)
 
 
 class Verdict(StrEnum):
@@ -195,7 +200,7 @@ class Signal:
     """What is known beside the SLOs.
 
     Attributes:
-        name: `restarts` or `4xx`.
+        name: one of `SIGNALS`.
         verdict: `no_worse` if nothing was found, and `too_little_data` while a finding is unsettled.
         reason: the finding, or why it was not checked.
     """

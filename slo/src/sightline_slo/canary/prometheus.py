@@ -1,14 +1,23 @@
 """The events of SLOs in Prometheus by version, from the counters and native histograms that their specs name."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
+from sightline_slo.canary import histograms, promql
 from sightline_slo.canary import labels as known
-from sightline_slo.canary import promql
 from sightline_slo.canary.environments import OtherEnvironmentError, is_same_env, names_other_stage
-from sightline_slo.canary.indicators import JOURNEYS, Indicator, Layout, Line, Range, UnsplittableError, add_terms
+from sightline_slo.canary.indicators import (
+    JOURNEYS,
+    Indicator,
+    Layout,
+    Line,
+    Range,
+    SlowRequests,
+    UnsplittableError,
+    add_terms,
+)
 from sightline_slo.canary.model import Process, Question, Trace
 from sightline_slo.canary.promql import Selector
 from sightline_slo.model import Backend, Events, Slo
@@ -55,8 +64,9 @@ class PrometheusSource:
         if first is None:
             return replace(indicator, problem="its total counts nothing")
         requests = promql.select_requests(first)
-        indicator = replace(indicator, requests={requests: 1}, seconds=promql.list_duration_terms(requests))
-        return replace(indicator, bad=bad, total=total, measured=frozenset(jobs))
+        if timed := histograms.select_timed(requests):
+            indicator = replace(indicator, timed={timed: 1}, seconds=histograms.list_second_terms(timed))
+        return replace(indicator, bad=bad, total=total, measured=frozenset(jobs), requests={requests: 1})
 
     def spell(self, version: str) -> str:
         """Return a version as a label has it."""
@@ -66,17 +76,26 @@ class PrometheusSource:
         """See `Source.find_layout`."""
         series = [labels for labels, _ in self.api.instant(promql.list_series(query), now)]
         options = known.list_version_options(query.metric, question.version)
+        instances: tuple[str, ...] = known.INSTANCE_LABELS
+        of_caller = any(map(known.is_of_caller, series))
+        if of_caller:
+            options = [option for option in options if all(map(known.describes_callee, option))] or [("dst_pod",)]
+            instances = tuple(filter(known.describes_callee, instances))
         if question.version_label:
             options = [(question.version_label,)]
         details = (*_PLACES, *known.ROUTE_LABELS, *known.STATUS_LABELS)
-        groups = {tuple(labels.get(name) for name in (*details, *known.INSTANCE_LABELS)) for labels in series}
+        if of_caller or known.is_of_proxy(query.metric):
+            details += known.DESTINATION_LABELS
+        groups = {tuple(labels.get(name) for name in (*details, *instances)) for labels in series}
         versions = known.choose_version_labels(series, options, question.version)
-        layout = Layout(versions or options[0], details, known.INSTANCE_LABELS, len(groups))
+        layout = Layout(versions or options[0], details, instances, len(groups))
         layout = replace(layout, from_proxy=known.is_of_proxy(query.metric))
         if any(known.read_version(labels, versions) == question.version for labels in series):
             return layout
         targets = []
-        if series and not layout.from_proxy:
+        if of_caller:
+            series = [{name: labels[name] for name in labels if known.describes_callee(name)} for labels in series]
+        elif series and not layout.from_proxy:
             targets = [labels for labels, _ in self.api.instant(promql.list_targets(query), now)]
         of_targets = known.choose_version_labels(targets, options, question.version)
         has_version = any(known.read_version(labels, of_targets) == question.version for labels in targets)
@@ -113,6 +132,11 @@ class PrometheusSource:
             processes.append(Process(*key, min(seconds), max(seconds), restarts))
         return processes
 
+    def select_slow(self, indicator: Indicator, end: int, find_limit: Callable[[float], float]) -> SlowRequests | None:
+        """See `Source.select_slow`."""
+        timed = next(selector for selector in indicator.timed if isinstance(selector, Selector))
+        return histograms.select_slow(self.api, timed, end, find_limit)
+
     def find_trace(self, indicator: Indicator, question: Question, times: Range, endpoint: str) -> Trace | None:
         """Return None, because Prometheus has no traces."""
         del indicator, question, times, endpoint
@@ -137,15 +161,15 @@ class PrometheusSource:
             return [line for line in lines if line.env in envs]
         if not self.env or not lines:
             return lines
-        own = [line for line in lines if not line.env or is_same_env(line.env, self.env)] or possible
-        if not own:
+        if any(is_same_env(line.env, self.env) for line in lines):
+            return [line for line in lines if not line.env or is_same_env(line.env, self.env)]
+        if not possible:
             raise OtherEnvironmentError((line.env for line in lines), self.env)
-        return own
+        return possible
 
 
 def _make_line(selector: Selector, labels: Mapping[str, str], points: Mapping[int, float], layout: Layout) -> Line:
-    # The job of OTLP metrics is `namespace/name`.
-    env = known.pick_label(labels, (*known.ENV_LABELS, *known.PLACE_LABELS)) or labels.get("job", "").rpartition("/")[0]
     version = known.read_version(labels, layout.versions)
     instance = known.read_instance(labels, layout.instances)
-    return Line(selector, version, known.read_route(labels), env, points, known.read_status(labels), instance)
+    status = known.read_status(labels)
+    return Line(selector, version, known.read_route(labels), known.read_env(labels), points, status, instance)

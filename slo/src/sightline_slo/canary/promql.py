@@ -9,7 +9,7 @@ from sightline_slo.canary.labels import ENV_LABELS, STATUS_LABELS
 from sightline_slo.promql.counters import list_counters
 from sightline_slo.promql.labels import read_operator
 from sightline_slo.telemetry.otel import format_name, format_selector
-from sightline_slo.telemetry.spellings import SPELLINGS, Matcher
+from sightline_slo.telemetry.spellings import Matcher
 
 if TYPE_CHECKING:
     from sightline_slo.model import Query
@@ -71,18 +71,6 @@ def select_requests(total: Selector) -> Selector:
     """Return the series of a total for any status."""
     matchers = tuple(matcher for matcher in total.matchers if matcher[0] not in {*STATUS_LABELS, "outcome"})
     return replace(total, matchers=matchers, bounds=())
-
-
-def list_duration_terms(requests: Selector) -> Terms:
-    """Return the sum in seconds of a histogram's requests; none for another counter, or an unknown unit."""
-    name = requests.metric if requests.function else requests.metric.removesuffix("_count")
-    unit = SPELLINGS[name].unit if name in SPELLINGS else name.rpartition("_")[2]
-    factor = {"seconds": 1, "milliseconds": 0.001}.get(unit)
-    if factor and requests.function:
-        return {replace(requests, function="histogram_sum"): factor}
-    if factor and name != requests.metric:
-        return {replace(requests, metric=f"{name}_sum"): factor}
-    return {}
 
 
 def list_series(selector: Selector) -> str:

@@ -2,16 +2,25 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from itertools import pairwise
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import join_names
-from sightline_slo.canary.indicators import Indicator, Layout, Line, NoVersionError, Range, Terms, UnsplittableError
+from sightline_slo.canary.indicators import (
+    Indicator,
+    Layout,
+    Line,
+    NoVersionError,
+    Range,
+    Terms,
+    UnsplittableError,
+    add_terms,
+)
 from sightline_slo.canary.labels import NGINX_LABELS
-from sightline_slo.canary.model import MINUTE_S, NO_VERSION, Counts, Events, Group, Question
+from sightline_slo.canary.model import MINUTE_S, NO_VERSION, STATUSES, Counts, Events, Group, Question
 from sightline_slo.suggestions.known_names import is_health_check
 
 MAX_POINTS = 1490
@@ -35,12 +44,13 @@ class Reading:
     """The requests of users, journeys and load tests that an SLO counts.
 
     Attributes:
-        rejected: the same requests, with those that got 4xx as the bad ones; empty if they have no status.
+        statuses: for each of `STATUSES`, the same requests with its answers as the bad ones. A class that the new
+            version has not answered with, or that the SLO counts as bad, has none. Empty if there is no status.
         probes: the events that are left out as health checks or scrapes.
     """
 
     events: Events
-    rejected: Events = field(default_factory=dict)
+    statuses: Mapping[str, Events] = field(default_factory=dict)
     probes: Events = field(default_factory=dict)
     layout: Layout = field(default_factory=Layout)
     step: int = MINUTE_S
@@ -54,7 +64,7 @@ class Reading:
 def read_events(indicator: Indicator, question: Question, start: int, now: int, max_values: int = 0) -> Reading:
     """Return the events between two Unix times. The new version has the user's spelling.
 
-    They are read by instance if a query then has at most `max_values`.
+    With `max_values`, they are read by status, and by instance if a query then has at most so many values.
 
     Raises:
         SightlineError: the source failed, or has the events of several environments.
@@ -73,11 +83,20 @@ def read_events(indicator: Indicator, question: Question, start: int, now: int, 
     lines, probed = _separate_probes(indicator, lines, question.service)
     events = _add_lines(((line, indicator.bad) for line in lines), indicator.total, times)
     probes = _add_lines(((line, indicator.bad) for line in probed), indicator.total, times)
-    rejected: Events = {}
-    if any(line.status for line in lines if line.query in indicator.total):
-        pairs = ((line, indicator.total if line.status == "4xx" else {}) for line in lines)
-        rejected = _add_lines(pairs, indicator.total, times)
-    return Reading(events, rejected, probes, layout, times.step)
+    statuses = {}
+    if max_values and any(line.status for line in lines if line.query in indicator.total):
+        statuses = {status: _add_status(status, indicator, lines, question.version, times) for status in STATUSES}
+    return Reading(events, statuses, probes, layout, times.step)
+
+
+def _add_status(status: str, indicator: Indicator, lines: Sequence[Line], version: str, times: Range) -> Events:
+    """Return the events of a class of status for `Reading.statuses`."""
+    good = add_terms(indicator.total, indicator.bad, -1)
+    own = [line for line in lines if line.version == version and line.status == status]
+    if sum(good.get(line.query, 0) * sum(line.points.values()) for line in own) < 1:
+        return {}
+    pairs = ((line, indicator.total if line.status == status else {}) for line in lines)
+    return _add_lines(pairs, indicator.total, times)
 
 
 def _limit_size(indicator: Indicator, layout: Layout, start: int, now: int, max_values: int) -> tuple[Range, Layout]:

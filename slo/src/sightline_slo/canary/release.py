@@ -1,16 +1,18 @@
 """Reads all that one look at a release needs: the events of its SLOs, their statuses, and the processes."""
 
-from collections.abc import Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import join_names
 from sightline_slo.canary.environments import OtherEnvironmentError
 from sightline_slo.canary.indicators import Indicator, NoVersionError, Range, UnsplittableError
 from sightline_slo.canary.model import (
-    CLIENT_ERRORS,
     HOUR_S,
     MINUTE_S,
     RESTARTS,
+    STATUSES,
     Events,
     Group,
     Points,
@@ -47,14 +49,14 @@ class Release:
 
     Attributes:
         skipped: the SLOs without events to judge.
-        rejected: its requests, of which those with 4xx are the bad ones.
+        statuses: its requests as in `Reading.statuses`.
         end: the time up to which the data is complete, which is a multiple of `step`.
         is_hopeless: whether no SLO can get the version, and waiting cannot change that.
     """
 
     slos: Sequence[Measured]
     skipped: Sequence[SloResult]
-    rejected: Events
+    statuses: Mapping[str, Events]
     processes: Sequence[Process]
     end: int
     step: int
@@ -95,9 +97,9 @@ def read_release(indicators: Sequence[Indicator], question: Question, now: int) 
         skipped.append(SloResult(slo.indicator.key, Verdict.NOT_JUDGED, reason))
     step = max((slo.reading.step for slo in slos), default=MINUTE_S)
     end = (now - max(indicator.source.late_s for indicator in indicators)) // step * step
-    rejected = {} if CLIENT_ERRORS in question.ignored else _read_rejected(slos, question, start, now)
+    statuses = {} if set(STATUSES) <= set(question.ignored) else _read_statuses(slos, question, start, now)
     processes = [] if RESTARTS in question.ignored else _read_processes(slos, question, start, now)
-    return Release(slos, skipped, rejected, processes, end, step, hopeless == len(indicators))
+    return Release(slos, skipped, statuses, processes, end, step, hopeless == len(indicators))
 
 
 def _require_queries(indicator: Indicator) -> None:
@@ -132,23 +134,30 @@ def _find_unrelated(slos: Sequence[Measured], version: str) -> list[tuple[Measur
     return unrelated
 
 
-def _read_rejected(slos: Sequence[Measured], question: Question, start: int, now: int) -> Events:
+def _read_statuses(slos: Sequence[Measured], question: Question, start: int, now: int) -> dict[str, Events]:
     """Return the requests of all SLOs. Usually they are the total of one, and need no query of their own."""
-    readings = {tuple(slo.indicator.total): slo.reading for slo in slos}
+    by_total = group_by(slos, lambda slo: tuple(slo.indicator.total))
     wanted = {tuple(slo.indicator.requests or slo.indicator.total): slo.indicator for slo in slos}
+    statuses: defaultdict[str, dict[Group, Points]] = defaultdict(dict)
     for queries, indicator in wanted.items():
-        if queries not in readings:
+        readings = [slo.reading for slo in by_total.get(queries, ())]
+        if not readings:
+            requests = replace(indicator, bad={}, total=indicator.requests)
             try:
-                requests = replace(indicator, bad={}, total=indicator.requests)
-                readings[queries] = read_events(requests, question, start, now, MAX_VALUES // (len(slos) + 1))
+                readings = [read_events(requests, question, start, now, MAX_VALUES // (len(slos) + 1))]
             except UnsplittableError:
-                readings[queries] = Reading({})
-    # SLOs may count the same requests.
-    rejected: dict[Group, Points] = {}
-    for queries in wanted:
-        for group, points in readings[queries].rejected.items():
-            rejected[group] = max(rejected.get(group, {}), points, key=lambda own: _count_events([own]))
-    return rejected
+                continue
+        for status in readings[0].statuses:
+            # An SLO that counts these answers as bad has no such events, and judges them itself.
+            events = min((reading.statuses.get(status, {}) for reading in readings), key=len)
+            _keep_busiest(statuses[status], events)
+    return dict(statuses)
+
+
+def _keep_busiest(merged: dict[Group, Points], events: Events) -> None:
+    """SLOs may count the same requests."""
+    for group, points in events.items():
+        merged[group] = max(merged.get(group, {}), points, key=lambda own: _count_events([own]))
 
 
 def _read_processes(slos: Sequence[Measured], question: Question, start: int, now: int) -> list[Process]:

@@ -17,17 +17,14 @@ _MIN_EARLY_EXCESS = 0.5
 _MIN_MISSED_REQUESTS = 5
 
 
-def find_broken_route(
-    comparison: Comparison, tolerance: float, tests: float, *, with_added: bool = True
-) -> tuple[Verdict, Endpoint | None]:
+def find_broken_route(comparison: Comparison, tolerance: float, tests: float) -> tuple[Verdict, Endpoint | None]:
     """Return `WORSE` with a route that is beyond the tolerance, `TOO_LITTLE_DATA` with a suspect one, or `NO_WORSE`.
 
-    `tests` is the number of tests that share `ALPHA` if all routes count as one. `with_added` also judges the
-    routes that only the new version has.
+    `tests` is the number of tests that share `ALPHA` if all routes count as one.
     """
     if len(comparison.routes) < 2:
         return Verdict.NO_WORSE, None
-    candidates = list(_list_candidates(comparison, with_added=with_added))
+    candidates = list(_list_candidates(comparison))
     is_early = comparison.rollout.end - comparison.rollout.start < RECENT_S
     min_excess = _MIN_EARLY_EXCESS if is_early else MIN_EXCESS
     suspects = _find_lost_route(comparison)
@@ -82,7 +79,7 @@ def _find_scale(comparison: Comparison) -> float:
     return sum(endpoint.new.total for endpoint in comparison.endpoints) / stable if stable else 0
 
 
-def _list_candidates(comparison: Comparison, *, with_added: bool) -> Iterator[tuple[Sequence[Endpoint], Versions]]:
+def _list_candidates(comparison: Comparison) -> Iterator[tuple[Sequence[Endpoint], Versions]]:
     """Yield each route that both versions serve, and then all others as one.
 
     The requests of a route that was lost or renamed are among those others, for both versions.
@@ -93,7 +90,7 @@ def _list_candidates(comparison: Comparison, *, with_added: bool) -> Iterator[tu
         versions = comparison.routes[endpoint.name]
         if endpoint.name and endpoint.new.total and stable in versions:
             yield [endpoint], versions
-        elif with_added or not endpoint.name or stable in versions:
+        else:
             others.append(endpoint)
     if not any(endpoint.new.total for endpoint in others):
         return

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of, join_names
-from sightline_slo.canary.model import Report, SloResult, Verdict
+from sightline_slo.canary.model import RESTARTS, Report, Signal, SloResult, Verdict
 from sightline_slo.canary.rollout import name_version
 from sightline_slo.explanation.model import format_percent
 
@@ -14,14 +14,15 @@ def summarize(report: Report) -> str:
     subject = f"Version {report.version} of {report.service}"
     stable = name_version(report.stable_versions[0])
     slos = group_by(report.slos, lambda result: result.verdict)
-    findings = [signal.reason for signal in report.signals if signal.verdict is report.verdict]
+    signals = [signal for signal in report.signals if signal.verdict is report.verdict]
+    findings = [signal.reason for signal in signals]
     skipped = len(slos.get(Verdict.NOT_JUDGED, ()))
     rest = f"; {skipped} more could not be judged" if skipped else ""
     if report.verdict is Verdict.WORSE and report.verdict in slos:
         keys = join_names([result.key for result in slos[report.verdict]])
         return f"{subject} has more bad events than {stable} in {keys}."
     if report.verdict is Verdict.WORSE:
-        return f"{subject} is worse than {stable}: {'; '.join(findings)}."
+        return f"{subject} is worse than {stable}: {'; '.join(findings)}.{_name_exception(signals)}"
     if report.verdict is Verdict.NO_WORSE:
         return f"{subject} is within the tolerance of {stable} in {count_of(len(slos[report.verdict]), 'SLO')}{rest}."
     if report.verdict is Verdict.NO_HARM_FOUND:
@@ -31,7 +32,14 @@ def summarize(report: Report) -> str:
         weaker = f"This is weaker than a pass: compared with {stable}, it only rules out {' and '.join(margins)}"
         return f"{subject} may go on, because the time is over and no harm was found. {weaker}{rest}."
     open_slos = slos.get(Verdict.TOO_LITTLE_DATA, () if findings else report.slos)
-    return f"{subject} cannot be judged yet: {'; '.join([*findings, *_explain_wait(open_slos, stable)])}."
+    reasons = "; ".join([*findings, *_explain_wait(open_slos, stable)])
+    return f"{subject} cannot be judged yet: {reasons}.{_name_exception(signals)}"
+
+
+def _name_exception(signals: Sequence[Signal]) -> str:
+    """Return how to let a release pass that is meant to do what the signals have found. None is meant to restart."""
+    options = [f"--ignore {signal.name}" for signal in signals if signal.name != RESTARTS]
+    return f" If that is intended, add {' '.join(options)}." if options else ""
 
 
 def _explain_wait(results: Sequence[SloResult], stable: str) -> list[str]:

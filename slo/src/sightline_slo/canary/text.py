@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator
 
+from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import markdown
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import format_timestamp
@@ -83,10 +84,11 @@ def _list_details(result: SloResult, quote: Callable[[str], str]) -> Iterator[st
 
 
 def _list_remarks(report: Report) -> Iterator[str]:
+    unchecked = [signal for signal in report.signals if signal.verdict is Verdict.NOT_JUDGED]
+    for reason, signals in group_by(unchecked, lambda signal: signal.reason).items():
+        yield f"Not checked for {join_names([signal.name for signal in signals], len(signals))}: {reason}."
     for signal in report.signals:
-        if signal.verdict is Verdict.NOT_JUDGED:
-            yield f"Not checked for {signal.name}: {signal.reason}."
-        elif signal.reason and signal.reason not in report.summary:
+        if signal not in unchecked and signal.reason and signal.reason not in report.summary:
             yield f"{signal.reason[0].upper()}{signal.reason[1:]}."
     yield from report.notes
     if report.forecast:

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 from sightline_slo.canary import outlook, remarks, sequential
-from sightline_slo.canary.client_errors import judge_client_errors
 from sightline_slo.canary.comparison import Comparison, compare
 from sightline_slo.canary.judge import RECENT_S, judge
 from sightline_slo.canary.model import (
-    CLIENT_ERRORS,
     DEFAULT_WAIT_S,
     MINUTE_S,
     RESTARTS,
+    SILENT_ROUTES,
+    STATUSES,
     Endpoint,
     Process,
     Question,
@@ -26,6 +26,8 @@ from sightline_slo.canary.model import (
 from sightline_slo.canary.restarts import judge_restarts
 from sightline_slo.canary.rollout import NoRolloutError, Rollout, find_rollout
 from sightline_slo.canary.routes import find_broken_route, find_most_different
+from sightline_slo.canary.silent_routes import judge_silent_routes
+from sightline_slo.canary.statuses import judge_status
 from sightline_slo.canary.summary import summarize
 from sightline_slo.canary.text import name_route
 
@@ -60,7 +62,9 @@ def decide(release: Release, question: Question, *, is_last: bool) -> tuple[Repo
     comparisons = [
         compare(slo.reading.events, rollout, question.scale_tolerance(slo.indicator.budget)) for slo in release.slos
     ]
-    report = _make_report(release, comparisons, (restarts, _judge_4xx(release, question, rollout)), question, wait)
+    statuses = [_judge_status(status, release, question, comparisons) for status in STATUSES]
+    signals = (restarts, *statuses, _judge_silence(release, question, comparisons))
+    report = _make_report(release, comparisons, signals, question, wait)
     if report.verdict is Verdict.TOO_LITTLE_DATA:
         report = _add_outlook(report, release, comparisons, question)
         if question.deadline is None and rollout.end + _MAX_LATE_S < rollout.first_seen + DEFAULT_WAIT_S:
@@ -68,6 +72,15 @@ def decide(release: Release, question: Question, *, is_last: bool) -> tuple[Repo
         if is_last and question.pass_on_timeout:
             report = _pass_if_harmless(report, release, comparisons, wait)
     return replace(report, summary=summarize(report)), rollout
+
+
+def add_signal(report: Report, signal: Signal) -> Report:
+    """Return a report of `decide` with one more signal, which takes a pass back if it is unsettled."""
+    report = replace(report, signals=(*report.signals, signal))
+    if signal.verdict is Verdict.TOO_LITTLE_DATA and report.verdict is not Verdict.WORSE:
+        # More traffic or a larger tolerance would not help, so there is no forecast.
+        report = replace(report, verdict=Verdict.TOO_LITTLE_DATA, is_final=False, forecast="")
+    return replace(report, summary=summarize(report))
 
 
 def make_undecided(question: Question, why: str, skipped: Iterable[SloResult], *, is_final: bool) -> Report:
@@ -166,12 +179,21 @@ def _judge_restarts(release: Release, question: Question, stable: str | None, st
     return judge_restarts(new, versions.get(stable, others), start, release.end)
 
 
-def _judge_4xx(release: Release, question: Question, rollout: Rollout) -> Signal:
-    if CLIENT_ERRORS in question.ignored:
-        return Signal(CLIENT_ERRORS, Verdict.NOT_JUDGED, "it is switched off")
-    if not release.rejected:
-        return Signal(CLIENT_ERRORS, Verdict.NOT_JUDGED, "the events have no status")
-    return judge_client_errors(release.rejected, rollout)
+def _judge_status(status: str, release: Release, question: Question, comparisons: Sequence[Comparison]) -> Signal:
+    if status in question.ignored:
+        return Signal(status, Verdict.NOT_JUDGED, "it is switched off")
+    if not release.statuses:
+        return Signal(status, Verdict.NOT_JUDGED, "the events have no status")
+    slo_tolerance = max(comparison.tolerance for comparison in comparisons)
+    return judge_status(status, release.statuses[status], comparisons[0].rollout, slo_tolerance)
+
+
+def _judge_silence(release: Release, question: Question, comparisons: Sequence[Comparison]) -> Signal:
+    if SILENT_ROUTES in question.ignored:
+        return Signal(SILENT_ROUTES, Verdict.NOT_JUDGED, "it is switched off")
+    if not any(route for comparison in comparisons for route in comparison.routes):
+        return Signal(SILENT_ROUTES, Verdict.NOT_JUDGED, "the events have no route")
+    return judge_silent_routes(zip((slo.reading.events for slo in release.slos), comparisons, strict=True))
 
 
 def _combine(results: Iterable[SloResult], signals: Iterable[Signal]) -> Verdict:
