@@ -208,7 +208,7 @@ def write_journeys(out: Path, folder: Path) -> None:
         for number, state in enumerate(State):
             ran = {"started_at": NOW, "ended_at": NOW + 2, "cause": "failed", "run_id": RUN} if state == "ran" else {}
             slot = Slot(journey=f"buy-{number}", location="eu", time=NOW, every_s=60, state=state, runner="r1", **ran)
-            Ledger(storage).enter(slot, NOW, lambda slot: slot, lease_s=30)
+            Ledger(storage).enter(slot, NOW, lambda _gap: [], lease_s=30)
         StoredHeartbeats(storage, lambda: NOW).record_beat("backup")
     log = EvidenceStore(out / "runner/evidence", 3600).locate_run("buy", RUN, NOW) / "try-1/console.log"
     log.parent.mkdir(parents=True)

@@ -13,7 +13,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.delivery import Outbox
-from sightline_synthetics.delivery.items import KEPT, Kind, State
+from sightline_synthetics.delivery.items import KEPT, Item, Kind, State
 from sightline_synthetics.delivery.spool import KEEP_S, Spool
 from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, DURATIONS, HOUR, LOGS, LOSE, SERIES, START, Clock, Intake, make_result
@@ -249,3 +249,11 @@ def test_a_spool_of_a_later_release_is_refused(intake: Intake, path: Path) -> No
         connection.execute("UPDATE spool SET version = 2")
     with pytest.raises(SightlineError, match="later release"), intake.open(path):
         pass
+
+
+def test_a_large_old_spool_expires_in_batches_and_loses_no_count(path: Path) -> None:
+    with closing(Spool(path)) as spool:
+        spool.add([Item(Kind.LOG, str(number), START, "{}", "buy", "eu") for number in range(2500)])
+        for totals in ({State.EXPIRED: 2000, State.WAITING: 500}, {State.EXPIRED: 2500}):
+            spool.expire(START + 72 * HOUR)
+            assert {tally.state: tally.total for tally in spool.count()} == totals

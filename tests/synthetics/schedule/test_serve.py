@@ -180,6 +180,15 @@ def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> N
 
 
 @pytest.mark.slow
+def test_a_runner_that_cannot_get_beats_does_not_judge_the_job(stage: Stage) -> None:
+    stage.write_probes("{name: backup, every: 1d, heartbeat: {period: 1d}}")
+    process = stage.serve("a")
+    process.wait_until_said("nothing receives the beats")
+    assert process.stop() == 0
+    assert stage.slots("backup")[0].cause == "script_error"
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("grace", "then", "code", "state"),
     [("100s", "answer", 0, "ran"), ("0.1s", "wait", 0, "interrupted"), ("100s", "signal", 130, "running")],

@@ -3,7 +3,7 @@
 import uuid
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -13,7 +13,7 @@ from sightline_synthetics.results import Cause, RunResult
 from sightline_synthetics.schedule.database import Storage, UnavailableError, parse_url
 from sightline_synthetics.schedule.scheduler import Job, Scheduler
 from sightline_synthetics.schedule.slot_table import Ledger
-from sightline_synthetics.schedule.slots import Slot
+from sightline_synthetics.schedule.slots import GAP_STATES, Slot
 from sightline_synthetics.schedule.windows import Window
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ class World:
 
     def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
         assert check is None or {slot.journey for slot in slots} == {check.name}
-        self.skipped += slots
+        self.skipped += separate(slots)
 
     def report_queued(self, check: Check, location: str) -> None:
         """Leave it to tests/synthetics/alerting/test_outages.py, which follows it to the monitors."""
@@ -76,11 +76,23 @@ class World:
     def report_database(self, error: UnavailableError | None) -> None:
         self.news.append("away" if error else "back")
 
+    def records(self, since: float = 0) -> list[Slot]:
+        return Ledger(self.connect()).list_slots(since=since)
+
     def slots(self) -> list[Slot]:
-        return Ledger(self.connect()).list_slots()
+        return separate(self.records())
 
     def states(self) -> list[str]:
         return [slot.state.value for slot in self.slots()]
+
+
+def separate(records: Sequence[Slot]) -> list[Slot]:
+    """Return each slot of these records by itself."""
+    return [
+        replace(record, time=time, ended_at=None) if record.state in GAP_STATES else record
+        for record in records
+        for time in record.times
+    ]
 
 
 def finish(scheduler: Scheduler, job: Job | None, cause: Cause = Cause.PASSED) -> str:

@@ -33,7 +33,7 @@ from sightline_synthetics.schedule.slots import State
 )
 @click.option("--since", "since_s", type=DurationOption(), help="Only those of this time until now, such as 2h.")
 @click.option(
-    "--limit", type=click.IntRange(0, 10**9), default=100, show_default=True, help="Only the latest; 0 for all."
+    "--limit", type=click.IntRange(0, 10**9), default=100, show_default=True, help="Only the latest lines; 0 for all."
 )
 @options.json_option
 def slots(
@@ -52,6 +52,7 @@ def slots(
     A slot is one scheduled run of a journey or probe at a location. It is skipped as `overlap` if the previous run
     had not ended, as `maintenance` in a maintenance window, as `missed` if no browser, runner or database was
     available in its interval, and as `interrupted` if its runner stopped during the run. It is not repeated.
+    Consecutive slots for which no runner was there are one line.
 
     NAMES are journeys and probes; default: all. Exit code 3 if there are no scheduled runs.
     """
@@ -75,9 +76,12 @@ def slots(
         console.out(dumps(envelope([output.describe_slot(slot) for slot in recorded])), end="")
     elif recorded:
         console.out_lines("\n".join(output.tabulate_slots(recorded)))
-        counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in recorded).most_common())
+        totals = Counter[State]()
+        for slot in recorded:
+            totals[slot.state] += len(slot.times)
+        counts = ", ".join(f"{count} {word}" for word, count in totals.most_common())
         hint = "; --limit 0 shows all" if len(recorded) == limit else ""
-        console.note(f"{count_of(len(recorded), 'scheduled run')}: {counts}{hint}")
+        console.note(f"{count_of(totals.total(), 'scheduled run')}: {counts}{hint}")
     else:
         console.note("no scheduled runs")
     return ExitCode.OK if recorded else ExitCode.NOTHING

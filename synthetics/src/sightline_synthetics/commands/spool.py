@@ -38,7 +38,7 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
     if flush:
         with Outbox.open(path, os.environ, gauges=False) as outbox:
             report = outbox.flush(final=True)
-            while report.sent and report.waiting:
+            while report.waiting and (report.sent or report.given_up):
                 report = outbox.flush(final=True)
         for problem in report.problems:
             console.warn(problem)

@@ -14,7 +14,7 @@ from sightline_synthetics.delivery.intake import IntakeClient
 from sightline_synthetics.delivery.items import HealthRecord, Item, Kind, State
 from sightline_synthetics.delivery.report import FlushReport, Tally
 from sightline_synthetics.delivery.sender import Sender
-from sightline_synthetics.delivery.spool import MAX_BYTES
+from sightline_synthetics.delivery.spool import MARGIN_S, MAX_BYTES
 from sightline_synthetics.delivery.spool_fallback import Storage
 from sightline_synthetics.results import Cause, RunResult
 from sightline_synthetics.run_metrics import Health, find_max_silence
@@ -111,17 +111,23 @@ class Outbox:
 
             self._storage.add(build, [replace(record, health=after)])
 
-    def add_skipped(self, check: Check, location: str, slot_time: float, state: str) -> None:
-        """Count a slot without a result: `maintenance`, `overlap`, `missed` or `interrupted`.
+    def add_skipped(self, check: Check, location: str, slot_time: float, state: str, count: int = 1) -> None:
+        """Count slots without a result, in one point: `maintenance`, `overlap`, `missed` or `interrupted`.
 
-        `slot_time` is in Unix seconds. A slot that is already too old for the intake is only in the schedule's table.
+        `slot_time` is when the last was due, in Unix seconds. If that is too long ago for the intake, they count now.
+        Those of maintenance are left out then, because the monitors take them for a sign of life.
         """
-        if not self._gauges or slot_time < self._clock() - Kind.COUNT.max_age_s:
+        is_old = slot_time < self._clock() - Kind.COUNT.max_age_s + MARGIN_S
+        if not self._gauges or (is_old and state == "maintenance"):
             return
-        slot = (slot_time, str(state))
+        slot = (self._clock() if is_old else slot_time, str(state))
+
+        def build(spool_id: str) -> list[Item]:
+            return [replace(bodies.build_skipped(check, location, slot, self._origin, spool_id), total=count)]
+
         with self._storage.lock:
             records = [self._renew_health_record(check, location)] if state == "maintenance" else []
-            self._storage.add(lambda own: [bodies.build_skipped(check, location, slot, self._origin, own)], records)
+            self._storage.add(build, records)
 
     def add_queued(self, check: Check, location: str) -> None:
         """Count that a check still waits for its turn, and go on reporting its health."""

@@ -32,6 +32,8 @@ _SIZE = """SELECT (page_count - freelist_count) * page_size
 # Counts that were sent stay, because the next run may add to their totals.
 _OLDEST = """rowid IN (
     SELECT rowid FROM items WHERE state = ? AND (state, kind) != ('sent', 'count') ORDER BY rowid LIMIT ?)"""
+# In batches: after a pause all items are old at once, and the results of new runs would wait for them.
+_OLDER = "rowid IN (SELECT rowid FROM items WHERE state = ? AND kind = ? AND at < ? LIMIT 2000)"
 
 VERSION = 1
 _BUSY_S = 2.0
@@ -130,16 +132,15 @@ class Spool:
             self.mark(self.list_items([State.SENDING]), State.UNCONFIRMED, "the runner ended while sending it")
 
     def expire(self, now: float) -> None:
-        """Mark what is too old for the intake, and delete what has been kept long enough."""
+        """Mark a batch of what is too old for the intake, and delete one of what has been kept long enough."""
         with self._transaction() as connection:
             for kind in Kind:
                 why = f"older than {kind.max_age_s // 3600} h before the intake took it"
-                sql = "UPDATE items SET state = 'expired', why = ? WHERE state = 'waiting' AND kind = ? AND at < ?"
-                connection.execute(sql, (why, kind, _find_oldest(kind, now)))
-                sql = "DELETE FROM items WHERE state = 'sent' AND kind = ? AND at < ?"
-                connection.execute(sql, (kind, now - _SENT_KEPT_S))
+                sql = f"UPDATE items SET state = 'expired', why = ? WHERE {_OLDER}"  # noqa: S608 - a constant
+                connection.execute(sql, (why, State.WAITING, kind, _find_oldest(kind, now)))
+                self._delete(_OLDER, State.SENT, kind, now - _SENT_KEPT_S)
                 for state in KEPT:
-                    self._delete("state = ? AND kind = ? AND at < ?", state, kind, now - KEEP_S)
+                    self._delete(_OLDER, state, kind, now - KEEP_S)
             connection.execute("DELETE FROM standings WHERE until < ?", (now - KEEP_S,))
 
     def count(self) -> list[Tally]:

@@ -56,6 +56,11 @@ class ServeSettings:
     keep_slots_s: float
     as_json: bool
 
+    @property
+    def gets_beats(self) -> bool:
+        """Whether beats can arrive, at this runner or at another one of its database."""
+        return self.listen is not None or bool(self.database)
+
 
 @dataclass(slots=True)
 class _Signals:
@@ -83,7 +88,8 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         if settings.telemetry and recorder.telemetry.settings.mode == "none":
             fix = "set SIGHTLINE_TELEMETRY to an installed tracer, `otel` or `ddtrace`, or use --metrics api"
             raise SightlineError("no metrics would be sent", where="--metrics telemetry", help=fix)
-        runner = stack.enter_context(Runner(run, recorder, heartbeats=heartbeats))
+        # Without a way for beats to arrive, their absence says nothing about the job.
+        runner = stack.enter_context(Runner(run, recorder, heartbeats=heartbeats if settings.gets_beats else None))
         watcher = Watcher(settings.selection.directory)
         plan = settings.selection.load(runner, console)
         if not plan.checks:
@@ -143,8 +149,8 @@ def _summarise(plan: Plan) -> str:
 
 
 def _warn_of_setup(plan: Plan, settings: ServeSettings, console: Console) -> None:
-    if settings.listen is None and not settings.database and any(check.kind == "heartbeat" for check in plan.checks):
-        console.warn("heartbeat probes cannot receive beats, and will fail: use --listen HOST:PORT")
+    if not settings.gets_beats and any(check.kind == "heartbeat" for check in plan.checks):
+        console.warn("heartbeat probes cannot receive beats, and are inconclusive: use --listen HOST:PORT")
     # A pytest suite may log in by itself.
     logs_in = any(isinstance(check, Journey) and (check.login or check.test) for check in plan.checks)
     if exposure := explain_exposure(settings.state, logs_in=logs_in):

@@ -21,10 +21,9 @@ def format_run(slot: Slot, result: RunResult) -> str:
     return f"{_begin(result.started_at, slot, result.cause)} {result.duration_ms / 1000:6.2f} s  {details}".rstrip()
 
 
-def format_skipped(slots: Sequence[Slot]) -> str:
-    """Return one line for consecutive slots that did not run for the same reason."""
-    several = f"{len(slots)} runs until {format_timestamp(slots[-1].time)}: " if len(slots) > 1 else ""
-    return f"{_begin(slots[0].time, slots[0], slots[0].state)} {several}{slots[0].note}"
+def format_skipped(slot: Slot) -> str:
+    """Return the line of slots that did not run."""
+    return f"{_begin(slot.time, slot, slot.state)} {_explain(slot)}"
 
 
 def tabulate_slots(slots: Sequence[Slot]) -> list[str]:
@@ -32,15 +31,21 @@ def tabulate_slots(slots: Sequence[Slot]) -> list[str]:
     rows = [("DUE", "JOURNEY", "LOCATION", "STATE", "CAUSE", "DELAY", "RUNNER", "RUN OR REASON")]
     for slot in slots:
         delay = "-" if slot.started_at is None else f"{slot.started_at - slot.time:.1f}s"
-        last = (slot.run_id or "") if slot.state is State.RAN else slot.note
+        last = (slot.run_id or "") if slot.state is State.RAN else _explain(slot)
         when = format_timestamp(slot.time)
         rows.append((when, slot.journey, slot.location, slot.state, slot.cause or "-", delay, slot.runner, last))
     return format_table(rows)
 
 
 def describe_slot(slot: Slot, result: RunResult | None = None) -> dict[str, Any]:
-    """Return a slot as a JSON object, with the result as `run`."""
-    return asdict(slot) | ({"run": result.as_json()} if result else {})
+    """Return a record as a JSON object, with the number of its slots as `count`, and the result as `run`."""
+    return asdict(slot) | {"count": len(slot.times)} | ({"run": result.as_json()} if result else {})
+
+
+def _explain(slot: Slot) -> str:
+    if len(slot.times) == 1:
+        return slot.note
+    return f"{len(slot.times)} runs until {format_timestamp(slot.times[-1])}: {slot.note}"
 
 
 def _begin(time: float, slot: Slot, word: str) -> str:

@@ -5,7 +5,6 @@ import threading
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from itertools import groupby
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -50,17 +49,13 @@ class Reporter:
     def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
         """Spool and print slots that did not run."""
         for slot in slots:
+            count = len(slot.times)
             if check is not None:
-                self._outbox.add_skipped(check, slot.location, slot.time, slot.state.value)
+                self._outbox.add_skipped(check, slot.location, slot.times[-1], slot.state.value, count)
             if self._recorder is not None:
                 labels = label_run(slot.journey, slot.location, state=slot.state.value)
-                self._recorder.telemetry.metrics.count(JOURNEY_SKIPPED.name, 1, labels)
-        if self._as_json:
-            for slot in slots:
-                self._print(_as_line(slot))
-        else:
-            for _, alike in groupby(slots, lambda slot: (slot.state, slot.note)):
-                self._print(output.format_skipped(list(alike)))
+                self._recorder.telemetry.metrics.count(JOURNEY_SKIPPED.name, count, labels)
+            self._print(_as_line(slot) if self._as_json else output.format_skipped(slot))
 
     def report_queued(self, check: Check, location: str) -> None:
         """Spool that a check waits for its turn, so that no monitor takes it for lost."""

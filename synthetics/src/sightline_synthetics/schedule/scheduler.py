@@ -12,7 +12,7 @@ from sightline_synthetics.run_metrics import Health
 from sightline_synthetics.schedule.database import UnavailableError
 from sightline_synthetics.schedule.slot_table import CLOCK_BACK_S, STILL_RUNNING, Ledger
 from sightline_synthetics.schedule.slots import Slot, State, find_slot
-from sightline_synthetics.schedule.windows import Window, find_window
+from sightline_synthetics.schedule.windows import Window, find_window, split_at_windows
 
 if TYPE_CHECKING:
     from sightline_synthetics.check_model import Check
@@ -21,6 +21,7 @@ LEASE_S = 30
 """A lease lasts this much longer than two tries may take, and than its last renewal."""
 MAX_UNWRITTEN_SLOTS = 100_000
 REPEAT = "repeats a failed run that outlasted its interval"
+NO_RUNNER = "no runner started it within the interval"
 
 
 class Lane(StrEnum):
@@ -212,7 +213,7 @@ class Scheduler:
             return None
 
     def prune(self) -> None:
-        """Delete old slots."""
+        """Delete some of the old slots. Call it every few seconds."""
         try:
             self._ledger.prune(self._location, self._clock())
         except UnavailableError as error:
@@ -312,8 +313,10 @@ class Scheduler:
         return job.slot.state is State.RUNNING
 
     def _insert(self, job: Job) -> Sequence[Slot]:
-        def explain(missed: Slot) -> Slot:
-            return self._apply_windows(job.check, replace(missed, note="no runner started it within the interval"))
+        def explain(gap: range) -> list[Slot]:
+            missed = replace(job.slot, state=State.MISSED, started_at=None, note=NO_RUNNER)
+            parts = split_at_windows(self._windows, job.check, self._location, gap)
+            return [self._apply_windows(job.check, missed.cover(part)) for part in parts]
 
         return self._ledger.enter(job.slot, self._clock(), explain, lease_s=_find_lease(job.check))
 

@@ -1,5 +1,6 @@
 """The table of slots. A slot belongs to the runner that inserts its row."""
 
+from bisect import bisect_left
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import fields, replace
 from typing import Any
@@ -8,15 +9,19 @@ import sqlalchemy as sql
 
 from sightline_synthetics.results import Cause
 from sightline_synthetics.schedule.database import SLOTS, Storage
-from sightline_synthetics.schedule.slots import Slot, State, list_gap
+from sightline_synthetics.schedule.slots import GAP_STATES, Slot, State, list_gap
 
 KEEP_S = 7 * 86_400
 CLOCK_BACK_S = 120
 """If the clock goes back by less, the schedule waits until it is past the recorded slots again."""
 STILL_RUNNING = "the previous run has not ended"
+PRUNED_AT_ONCE = 5000
+"""After a pause, days of slots are old at once. Deleting them together would keep the runs from the database."""
 _FIELDS = tuple(field.name for field in fields(Slot))
 _COLUMNS = [SLOTS.c[name] for name in _FIELDS]
 _LEASED = SLOTS.c.lease_until.is_not(None)
+_GAP_END = sql.case((SLOTS.c.state.in_(GAP_STATES), SLOTS.c.ended_at))
+_LAST_DUE = sql.func.coalesce(_GAP_END, SLOTS.c.time)
 # Built once, because building a statement takes longer than SQLite needs to run it.
 _OF_CHECK = (SLOTS.c.journey == sql.bindparam("of_journey")) & (SLOTS.c.location == sql.bindparam("of_location"))
 _LAST = sql.select(*_COLUMNS).where(_OF_CHECK).order_by(SLOTS.c.time.desc()).limit(1)
@@ -35,11 +40,13 @@ class Ledger:
         self.storage = storage
         self._keep_s = keep_s
 
-    def enter(self, slot: Slot, now: float, explain: Callable[[Slot], Slot], *, lease_s: float = 0.0) -> Sequence[Slot]:
+    def enter(
+        self, slot: Slot, now: float, explain: Callable[[range], Sequence[Slot]], *, lease_s: float = 0.0
+    ) -> Sequence[Slot]:
         """Insert a slot, unless it or a later one is recorded; return the new rows, of which it is the last.
 
-        A slot that is to be `running` gets a lease, or becomes an `overlap` if another one has the lease. The slots
-        since the last recorded one are inserted as `missed`, each as `explain` returns it.
+        A slot that is to be `running` gets a lease, or becomes an `overlap` if another one has the lease. If slots
+        were due since the last recorded one, `explain` gets their times, and returns their records.
         """
         with self.storage.write(f"{slot.journey} {slot.location}") as connection:
             key = {"of_journey": slot.journey, "of_location": slot.location}
@@ -48,13 +55,12 @@ class Ledger:
                 last = _rewind(connection, key, now)
                 if last and last.state is State.RUNNING:
                     return []
-            if last and last.time >= slot.time:
+            if last and last.times[-1] >= slot.time:
                 return []
             if slot.state is State.RUNNING and connection.scalar(_RUNNING, key) is not None:
                 slot = replace(slot, state=State.OVERLAP, started_at=None, note=STILL_RUNNING)
-            missed = replace(slot, state=State.MISSED, started_at=None, note="")
             gap = list_gap(last, slot, since=now - self._keep_s) if last else range(0)
-            new = [*(explain(replace(missed, time=time, every_s=gap.step)) for time in gap), slot]
+            new = [*explain(gap), slot] if gap else [slot]
             rows = [{**_as_row(entry), "lease_until": None} for entry in new]
             if slot.state is State.RUNNING:
                 rows[-1]["lease_until"] = now + lease_s
@@ -91,14 +97,16 @@ class Ledger:
             return _interrupt(connection, location, SLOTS.c.runner == runner, now, note)
 
     def prune(self, location: str, now: float) -> None:
-        """Delete the old slots of a location, except the last of each check, from which missed ones are counted."""
+        """Delete some old slots of a location, but not the last of a check, from which missed ones are counted."""
         later = SLOTS.alias()
         followed = sql.exists().where(
             later.c.journey == SLOTS.c.journey, later.c.location == location, later.c.time > SLOTS.c.time
         )
-        old = (SLOTS.c.location == location, SLOTS.c.time < int(now - self._keep_s), ~_LEASED, followed)
+        before = int(now - self._keep_s)
+        old = (SLOTS.c.location == location, SLOTS.c.time < before, before > _LAST_DUE, ~_LEASED, followed)
+        batch = sql.select(*SLOTS.primary_key).where(*old).limit(PRUNED_AT_ONCE).correlate(None)
         with self.storage.write(f"prune {location}") as connection:
-            connection.execute(SLOTS.delete().where(*old))
+            connection.execute(SLOTS.delete().where(sql.tuple_(*SLOTS.primary_key).in_(batch)))
 
     def list_causes(self, journey: str, location: str) -> list[Cause]:
         """Return the causes of the latest runs of a check by any runner, oldest first."""
@@ -115,16 +123,22 @@ class Ledger:
         since: float = 0.0,
         limit: int | None = None,
     ) -> list[Slot]:
-        """Return the latest `limit` slots that match, oldest first. An empty filter matches all."""
+        """Return the latest `limit` records that match, oldest first. An empty filter matches all."""
         filters = ((SLOTS.c.journey, journeys), (SLOTS.c.location, locations), (SLOTS.c.state, states))
         query = (
             sql.select(*_COLUMNS)
-            .where(SLOTS.c.time >= int(since), *(column.in_(values) for column, values in filters if values))
+            .where(int(since) <= _LAST_DUE, *(column.in_(values) for column, values in filters if values))
             .order_by(SLOTS.c.time.desc(), SLOTS.c.journey.desc(), SLOTS.c.location.desc())
             .limit(limit)
         )
         with self.storage.read() as connection:
-            return [_as_slot(row) for row in reversed(connection.execute(query).all())]
+            found = [_as_slot(row) for row in reversed(connection.execute(query).all())]
+        return [_cut_off(slot, int(since)) for slot in found if slot.times[-1] >= int(since)]
+
+
+def _cut_off(slot: Slot, since: int) -> Slot:
+    """Return a record without its slots before this time."""
+    return slot if slot.time >= since else slot.cover(slot.times[bisect_left(slot.times, since) :])
 
 
 def _read_last(connection: sql.Connection, key: dict[str, str]) -> Slot | None:
@@ -135,6 +149,7 @@ def _read_last(connection: sql.Connection, key: dict[str, str]) -> Slot | None:
 def _rewind(connection: sql.Connection, key: dict[str, str], now: float) -> Slot | None:
     """Forget the slots that lie ahead after the clock went back: they would stop the check for as long."""
     connection.execute(SLOTS.delete().where(_OF_CHECK, SLOTS.c.time > int(now), ~_LEASED), key)
+    connection.execute(SLOTS.update().where(_OF_CHECK, now < _GAP_END).values(ended_at=now), key)
     return _read_last(connection, key)
 
 

@@ -2,7 +2,7 @@
 
 import hashlib
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import lru_cache
 
@@ -21,14 +21,19 @@ class State(StrEnum):
     """Its runner was stopped or lost during the run."""
 
 
+GAP_STATES = frozenset({State.MISSED, State.MAINTENANCE})
+"""The states in which one record can stand for consecutive slots."""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Slot:
-    """A slot and its state. Times are Unix seconds.
+    """The record of a slot, or of consecutive slots for which no runner was there. Times are Unix seconds.
 
     Args:
         journey: the name of the journey or probe.
         time: when it is due. It may start until the next slot, `every_s` later.
         runner: who claimed it, or recorded that it did not run.
+        ended_at: when its run ended; for several slots, the time up to which they were due.
         cause: that of its run.
         note: why it did not run; for maintenance, the name of the window.
     """
@@ -45,6 +50,18 @@ class Slot:
     run_id: str | None = None
     note: str = ""
 
+    @property
+    def times(self) -> range:
+        """When each of its slots is due."""
+        last = self.time
+        if self.state in GAP_STATES and self.ended_at is not None:
+            last = int(self.ended_at)
+        return range(self.time, last + 1, self.every_s)
+
+    def cover(self, times: range) -> Slot:
+        """Return the same record for the slots at these times, of which there is at least one."""
+        return replace(self, time=times[0], every_s=times.step, ended_at=times[-1] if len(times) > 1 else None)
+
 
 def find_slot(journey: str, location: str, every_s: int, now: float) -> int:
     """Return the time of the latest slot that is due. It is the same on every host, and after every restart."""
@@ -58,7 +75,7 @@ def list_gap(last: Slot, following: Slot, *, since: float) -> range:
     If the interval was changed, nobody knows when; then only the slots of the longer one were certainly due.
     """
     every_s = max(last.every_s, following.every_s)
-    regular = find_slot(last.journey, last.location, last.every_s, last.time)  # `last` may be a repeat
+    regular = find_slot(last.journey, last.location, last.every_s, last.times[-1])  # `last` may be a repeat
     earliest = max(regular + every_s, math.ceil(since))
     return range(find_slot(last.journey, last.location, every_s, earliest + every_s - 1), following.time, every_s)
 

@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 
 ROUND_S = 5
-PRUNE_S = 600
 MAX_PROBE_THREADS = 128
 AFTER_CLOSE_S = 3
 
@@ -41,7 +40,7 @@ class Service:
         self.timer.add("tick", scheduler.tick, 1)
         self.timer.add("maintain", scheduler.maintain, ROUND_S)
         self.timer.add("flush", reporter.flush, ROUND_S)
-        self.timer.add("prune", scheduler.prune, PRUNE_S)
+        self.timer.add("prune", scheduler.prune, ROUND_S)
 
     def configure(self, plan: Plan) -> None:
         """Schedule the checks of a plan instead of the previous ones."""

@@ -2,8 +2,11 @@
 
 import calendar
 import datetime as dt
-from collections.abc import Iterable, Iterator
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -80,12 +83,29 @@ class Window:
         until = now + _MAX_GAP_DAYS * 86_400 if isinstance(self.start, Recurrence) else self.start
         return self._find_start(now - self.duration_s, until)
 
+    def list_edges(self, since: float, until: float) -> Iterator[float]:
+        """Yield the start and the end of each occurrence that is open at some time from `since` to `until`."""
+        for start in self._list_starts(since - self.duration_s, until):
+            yield from (start, start + self.duration_s)
+
     def _find_start(self, since: float, until: float) -> float | None:
+        return next(self._list_starts(since, until), None)
+
+    def _list_starts(self, since: float, until: float) -> Iterator[float]:
         if isinstance(self.start, Recurrence):
-            return next(self.start.list_starts(since, until), None)
-        return self.start if since < self.start <= until else None
+            yield from self.start.list_starts(since, until)
+        elif since < self.start <= until:
+            yield self.start
 
 
 def find_window(windows: Iterable[Window], check: Check, location: str, time: float) -> Window | None:
     """Return the first window that keeps a check from running at this time."""
     return next((window for window in windows if window.applies_to(check, location) and window.is_open(time)), None)
+
+
+def split_at_windows(windows: Sequence[Window], check: Check, location: str, times: range) -> list[range]:
+    """Split the times of a check's slots wherever `find_window` changes its answer, without asking it for each."""
+    find = partial(find_window, windows, check, location)
+    edges = {bisect_left(times, edge) for window in windows for edge in window.list_edges(times[0], times[-1])}
+    cuts = [index for index in sorted(edges - {0, len(times)}) if find(times[index - 1]) is not find(times[index])]
+    return [times[start:stop] for start, stop in pairwise([0, *cuts, len(times)])]
