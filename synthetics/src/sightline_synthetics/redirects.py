@@ -1,6 +1,7 @@
 """Tells a redirect that is a part of a page or an action from one that kept a request from its page."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import ParseResult, parse_qsl, unquote, urlparse
 
@@ -17,6 +18,7 @@ _LOGOUT = re.compile(r"(?<![a-z])(log|sign)[-_]?(out|off)(?![a-z])", re.IGNORECA
 _ACCOUNT_FORM = re.compile(r"/(sign[-_]?up|register|registrations?)(?![a-z])|password|/sessions?/?$", re.IGNORECASE)
 _LANGUAGE = re.compile(r"^/[a-z]{2}([-_][A-Za-z]{2,4})?(?=/|$)")
 _INDEX = re.compile(r"/index\.[a-z]+$")
+_AROUND_PATH = re.compile(r"^(\w+:)?//[^/]*|[?#;].*")
 _TRACKING = re.compile(r"utm_\w+|gclid|fbclid")
 _ID = re.compile(r"(?<=/)([0-9]+|[0-9a-f-]{16,})(?=/|$)")
 
@@ -55,6 +57,17 @@ def find_redirect(method: str, asked_url: str, last_url: str, *, followed: bool 
     # A task that does not follow a redirect measures that redirect.
     wants_page = followed and method.upper() in _PAGE_METHODS and not _LOGOUT.search(asked.path)
     return Redirect(destination, diverted=asks_for_login or (wants_page and not _is_fuller_address(asked, last)))
+
+
+def ends_at_login(asked_url: str, locations: Sequence[str]) -> bool:
+    """Whether the redirects to `locations` led a request to a login, and not back to its page.
+
+    Each is looked at, because the form of a single sign-on may have any address.
+    """
+    if not any(_asks_for_login(urlparse(asked_url), urlparse(location)) for location in locations):
+        return False
+    redirect = find_redirect("GET", asked_url, locations[-1])
+    return redirect is not None and redirect.diverted
 
 
 def is_allowed(rules: tuple[str, ...], method: str, name: str, destination: str) -> bool:
@@ -97,15 +110,24 @@ def _is_login(url: ParseResult) -> bool:
     return any(_LOGIN.search(text) for text in (url.path, *words))
 
 
+def _is_single_sign_on(asked: ParseResult, last: ParseResult) -> bool:
+    """Whether it has the parameters of a request of SAML or OAuth, or is another host such as `login.example.com`."""
+    names = {name for name, _ in parse_qsl(last.query)}
+    if "SAMLRequest" in names or {"client_id", "response_type"} <= names:
+        return True
+    label = (last.hostname or "").partition(".")[0]
+    return last.hostname != asked.hostname and (label == "auth" or bool(_LOGIN.search(label)))
+
+
 def _asks_for_login(asked: ParseResult, last: ParseResult) -> bool:
     """Whether a request was refused for lack of a session. Forms about the account lead to the login when they work."""
     if _is_login(asked) or _LOGOUT.search(asked.path):
         return False
     # Many frameworks say where to go after the login, as in `?next=/admin/pages`.
-    return_paths = {_normalise(urlparse(value).path) for _, value in parse_qsl(last.query) if "/" in value}
+    return_paths = {_normalise(_AROUND_PATH.sub("", value)) for _, value in parse_qsl(last.query) if "/" in value}
     if _normalise(asked.path) in return_paths - {_normalise(last.path)}:
         return True
-    return _is_login(last) and not _ACCOUNT_FORM.search(asked.path)
+    return (_is_login(last) or _is_single_sign_on(asked, last)) and not _ACCOUNT_FORM.search(asked.path)
 
 
 def _normalise(path: str) -> str:

@@ -23,9 +23,10 @@ from sightline_core.quantities import format_size
 from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.header_parser import FinalResponse
-from sightline_synthetics.probes.model import REDIRECTS, HttpProbe
+from sightline_synthetics.probes.model import REDIRECTS, SUCCESSES, HttpProbe
 from sightline_synthetics.probes.request import Request, build_request, follow_redirect
 from sightline_synthetics.probes.response_checks import check_body, check_headers
+from sightline_synthetics.redirects import ends_at_login
 from sightline_synthetics.results import Reason
 from sightline_telemetry import traffic_tokens
 
@@ -35,6 +36,10 @@ if TYPE_CHECKING:
 MAX_REDIRECTS = 10
 _DEFAULT_HEADERS = {"user-agent": "Sightline-Probe", "accept": "*/*", "connection": "close"}
 _CHUNK_BYTES = 64 * 1024
+_LOGIN_HELP = (
+    "send credentials in `headers`; to check the redirect, put its status into `expect.status`; "
+    "to check the login page, give the reason in `allow_login`"
+)
 
 
 def check_http(probe: HttpProbe, target: str, attempt: Attempt) -> None:
@@ -55,7 +60,8 @@ def check_http(probe: HttpProbe, target: str, attempt: Attempt) -> None:
 
 
 def _fetch(probe: HttpProbe, first: Request, context: ssl.SSLContext | None, attempt: Attempt) -> Response:
-    request, redirects = first, 0
+    request = first
+    locations: list[str] = []
     cookies = CookieJar(DefaultCookiePolicy(strict_ns_domain=DefaultCookiePolicy.DomainStrictNonDomain))
     while True:
         action = f"{request.method} {attempt.visit(request.url)}"
@@ -69,13 +75,17 @@ def _fetch(probe: HttpProbe, first: Request, context: ssl.SSLContext | None, att
             headers = {name.lower(): value for name, value in HTTPHeaderDict(response.getheaders()).itermerged()}
             follows = probe.follow_redirects and status in REDIRECTS and status not in probe.statuses
             if follows and (location := response.headers["location"]):
-                if redirects == MAX_REDIRECTS:
+                if len(locations) == MAX_REDIRECTS:
                     raise blame_target(Reason.STATUS, f"{action}: more than {MAX_REDIRECTS} redirects")
-                request, redirects = follow_redirect(first, request, status, location), redirects + 1
+                request = follow_redirect(first, request, status, location)
+                locations.append(request.url)
                 continue
-            if status not in (probe.statuses or range(200, 300)):
+            if status not in (probe.statuses or SUCCESSES):
                 expected = " or ".join(map(str, probe.statuses)) or "2xx"
                 raise blame_target(Reason.STATUS, f"{action} answered HTTP {status}; expected {expected}")
+            if probe.allow_login is None and status in SUCCESSES and ends_at_login(first.url, locations):
+                page = attempt.redact(request.url).partition("?")[0]
+                raise blame_target(Reason.STATUS, f"redirected to a login, {page}: {_LOGIN_HELP}")
             check_headers(probe, headers, attempt.quote)
             return Response(status, headers, _read_body(probe, response, attempt))
 

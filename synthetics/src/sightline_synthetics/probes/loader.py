@@ -143,6 +143,7 @@ def _build_http(http: spec.Http, read: Spec[spec.ProbeFile], common: dict[str, A
         headers=http.headers,
         body=http.body,
         follow_redirects=http.follow_redirects,
+        allow_login=http.allow_login,
         statuses=_as_tuple(expect.status),
         body_contains=_as_tuple(expect.contains),
         body_matches=expect.matches,

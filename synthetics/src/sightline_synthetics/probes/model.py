@@ -13,6 +13,7 @@ from sightline_synthetics.secret_values import MissingSecretError, read_secret
 SECRET = re.compile(r"\$\{secret:([A-Za-z_][A-Za-z0-9_]*)\}")
 """A reference to a secret in a URL, a header, a body or what is sent by TCP: `${secret:API_TOKEN}`."""
 
+SUCCESSES = frozenset(range(200, 300))
 REDIRECTS = frozenset({301, 302, 303, 307, 308})
 
 JsonScalar = str | int | float | bool | None
@@ -47,6 +48,7 @@ class HttpProbe(Probe):
     Args:
         url: an absolute URL, or a path (starting with `/`) at the target.
         headers: their values, like `body`, may refer to secrets.
+        allow_login: why the redirects may end at a login; None = that is a failure.
         statuses: the expected ones; empty = any 2xx.
         body_contains: texts that the body has.
         body_matches: a regular expression that is found in the body.
@@ -62,6 +64,7 @@ class HttpProbe(Probe):
     headers: Mapping[str, str] = field(default_factory=dict)
     body: str | None = None
     follow_redirects: bool = True
+    allow_login: str | None = None
     statuses: tuple[int, ...] = ()
     body_contains: tuple[str, ...] = ()
     body_matches: str = ""

@@ -75,6 +75,7 @@ class Http:
     ] = field(default_factory=dict)
     body: Annotated[Template | None, Doc("Sent as application/json if it is JSON, else as text/plain.")] = None
     follow_redirects: Annotated[bool, Doc("Follows up to 10, but none whose status is in `expect.status`.")] = True
+    allow_login: Annotated[Filled | None, Doc("Why the redirects may end at a login. Default: that fails.")] = None
     ca_file: CaFile = ""
     client_certificate: ClientCertificate | None = None
     expect: HttpExpectation = field(default_factory=HttpExpectation)
