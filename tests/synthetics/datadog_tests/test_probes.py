@@ -13,6 +13,9 @@ from sightline_datadog.checks import check
 from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.commands.compile import compile_tests
+from sightline_synthetics.datadog_tests.earlier_tests import fill_destination
+from sightline_synthetics.datadog_tests.model import Destination
+from tests.support.tables import table
 from tests.synthetics.datadog_tests.kit import read_tests
 
 PROBES = """\
@@ -42,6 +45,8 @@ probes:
     heartbeat: {period: 1d}
 """
 ID = "76636cd1-0000-4aeb-9cfe-51366a8198a2"
+OTHER_ID = "76636cd1-1111-4aeb-9cfe-51366a8198a2"
+WITH_ID = ("--global-variable", f"API_TOKEN={ID}")
 
 
 @pytest.fixture
@@ -95,8 +100,9 @@ def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("count", "codes"), [(10, []), (11, ["DDC040"])])
 def test_the_limit_of_steps(run: Any, tmp_path: Path, count: int, codes: list[str]) -> None:
-    run("api")
+    run("api", *WITH_ID)
     test = read_tests(tmp_path / "out")["api"]
+    del test["config"]["configVariables"]
     test |= {"subtype": "multi", "config": {"steps": [{"name": "ask", "subtype": "http", **test["config"]}] * count}}
     assert [finding.code for finding in check([Document(Kind.SYNTHETICS, "api", test)])] == codes
 
@@ -115,6 +121,51 @@ def test_strict_writes_only_what_is_exact(run: Any, tmp_path: Path) -> None:
     assert "certificate: not compiled: not every step is exact (--strict)" in done.stdout
 
 
+def test_compiling_again_keeps_the_ids_and_locations_unless_others_are_given(run: Any, tmp_path: Path) -> None:
+    run("api", "--location", "pl:office", *WITH_ID)
+    first = read_tests(tmp_path / "out")
+    assert (run("api").return_value, read_tests(tmp_path / "out")) == (0, first)
+    run("api", "--location", "pl:home", "--global-variable", f"API_TOKEN={OTHER_ID}")
+    test = read_tests(tmp_path / "out")["api"]
+    assert (test["locations"], test["config"]["configVariables"][0]["id"]) == (["pl:home"], OTHER_ID)
+
+
+def test_the_ids_of_a_browser_tests_steps_are_kept() -> None:
+    variables = [{"type": "global", "name": "WORD", "id": ID}, {"type": "text", "name": "UUID_1"}, None]
+    filled = fill_destination(Destination(locations=()), {"config": {"variables": variables}})
+    assert filled == Destination(locations=("aws:us-east-2",), variable_ids={"WORD": ID})
+
+
+def test_a_secret_without_an_id_writes_no_test(run: Any, tmp_path: Path) -> None:
+    done = run()
+    assert (done.return_value, "api" in read_tests(tmp_path / "out")) == (1, False)
+    assert "add --global-variable API_TOKEN=ID" in done.stdout
+
+
+@table(
+    ("old", "new", "fix"),
+    {
+        "a renamed secret": ("api_token", "key", "add --global-variable KEY=ID\n"),
+        "further secrets": ('"{}"', "${secret:one}${secret:two}", "add --global-variable ONE=ID --global-variable TWO"),
+        "what would pause it": ("method: POST", "ca_file: ca.pem", "its live test stays"),
+        "what has no test": ("contains: open", "contains: '{{ a }}'", "its live test stays"),
+    },
+)
+def test_a_live_test_is_left_alone(run: Any, tmp_path: Path, old: str, new: str, fix: str) -> None:
+    run("api", *WITH_ID)
+    first = read_tests(tmp_path / "out")
+    (tmp_path / "probes.yaml").write_text(PROBES.replace(old, new))
+    done = run("api")
+    assert (done.return_value, read_tests(tmp_path / "out")) == (1, first)
+    assert fix in done.stdout
+
+
+def test_a_test_that_was_never_live_is_written_as_paused(run: Any, tmp_path: Path) -> None:
+    (tmp_path / "probes.yaml").write_text(PROBES.replace("min_days: 21", "ca_file: ca.pem"))
+    assert [run("certificate").return_value for _ in range(2)] == [0, 0]
+    assert read_tests(tmp_path / "out")["certificate"]["status"] == "paused"
+
+
 @pytest.mark.parametrize("words", [["backup"], ["--tag", "nothing"]])
 def test_nothing_to_write(run: Any, tmp_path: Path, words: list[str]) -> None:
     assert run(*words).return_value == 3
@@ -123,7 +174,7 @@ def test_nothing_to_write(run: Any, tmp_path: Path, words: list[str]) -> None:
 
 def test_a_broken_file_stops_only_itself(run: Any, tmp_path: Path) -> None:
     (tmp_path / "broken.py").write_text("def (")
-    assert (run().return_value, run("api").return_value) == (2, 0)
+    assert (run(*WITH_ID).return_value, run("api").return_value) == (2, 0)
     assert len(read_tests(tmp_path / "out")) == 4
 
 

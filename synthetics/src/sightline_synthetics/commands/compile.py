@@ -45,11 +45,9 @@ def _read_variables(_context: click.Context, _option: click.Parameter, values: t
     "--location",
     "locations",
     multiple=True,
-    default=["aws:us-east-2"],
-    show_default=True,
     metavar="ID",
     callback=options.require_match(_LOCATION, "use a location of Datadog, such as aws:eu-central-1 or pl:NAME"),
-    help="Where Datadog runs the tests; repeatable.",
+    help="Where Datadog runs the tests; repeatable. Default: as in a test's earlier file, else aws:us-east-2.",
 )
 @click.option(
     "--global-variable",
@@ -57,7 +55,7 @@ def _read_variables(_context: click.Context, _option: click.Parameter, values: t
     multiple=True,
     metavar="NAME=ID",
     callback=_read_variables,
-    help="The ID of the global variable for a secret; repeatable.",
+    help="The ID of the global variable for a secret; repeatable. Default: as in a test's earlier file.",
 )
 @click.option("--strict", is_flag=True, help="Write only tests whose steps are all exact.")
 @options.json_option
@@ -83,7 +81,8 @@ def compile_tests(
     from sightline_synthetics import reports
     from sightline_synthetics.catalog import select_checks
     from sightline_synthetics.datadog_tests import report
-    from sightline_synthetics.datadog_tests.compiler import compile_check, make_document
+    from sightline_synthetics.datadog_tests.compiler import compile_check, make_document, read_earlier_test
+    from sightline_synthetics.datadog_tests.earlier_tests import fill_destination, protect_live_test
     from sightline_synthetics.datadog_tests.model import Destination
     from sightline_synthetics.runner import Runner
     from sightline_synthetics.settings import RunSettings
@@ -99,7 +98,9 @@ def compile_tests(
         for check in checks:
             runner.find_target(check)
         for check in checks:
-            compiled = compile_check(check, runner, destination, strict=strict)
+            earlier = read_earlier_test(out, check.name)
+            compiled = compile_check(check, runner, fill_destination(destination, earlier), strict=strict)
+            compiled = protect_live_test(compiled, earlier)
             file = write(out, [make_document(compiled)])[0] if compiled.body else None
             results.append(compiled)
             described.append(report.describe(compiled, file))

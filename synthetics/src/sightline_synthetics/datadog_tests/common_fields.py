@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from sightline_datadog.names import normalize_tag
 from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
-from sightline_synthetics.datadog_tests.model import Compiled, Destination, Item, Json, approximated, unsupported
+from sightline_synthetics.datadog_tests.model import Compiled, Destination, Item, Json, approximated
 
 if TYPE_CHECKING:
     from sightline_synthetics.check_model import Check
@@ -19,9 +19,14 @@ MAX_FAILURE_DURATION_S = 7200
 
 
 def complete(check: Check, compiled: Compiled, destination: Destination, *, address: str, retry: bool) -> Compiled:
-    """Add the common fields to a test that asks `address`. It is paused if it lacks something that it needs."""
+    """Add the common fields to a test that asks `address`.
+
+    It is paused if it lacks something that it needs, and refused if the ID of a global variable is unknown.
+    """
     if compiled.body is None:
         return compiled
+    if lacking := [f"--global-variable {name}=ID" for name in compiled.secrets if name not in destination.variable_ids]:
+        return replace(compiled, body=None, error=f"Datadog needs the ID of each secret; add {' '.join(lacking)}")
     every_s = max(check.every_s, MIN_INTERVAL_S[compiled.body["type"]])
     settings = list(compiled.settings)
     if every_s != check.every_s:
@@ -36,10 +41,6 @@ def complete(check: Check, compiled: Compiled, destination: Destination, *, addr
     }
     config = dict(compiled.body["config"])
     for name in compiled.secrets:
-        if name not in destination.variable_ids:
-            why = f"Datadog may not fill in a variable without its ID; add --global-variable {name}=ID"
-            settings.append(unsupported("variable", why, needed=True))
-            continue
         # The steps of a browser test have a list of their own.
         for key, part in (("configVariables", "config"), ("variables", "steps")):
             if name in json.dumps(compiled.body.get(part)):

@@ -1,13 +1,15 @@
 """Compiles a journey or a probe, and checks the test as `sightline datadog check` would."""
 
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
 from sightline_datadog.checks import check as check_documents
+from sightline_datadog.document_files import file_name, read
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.check_model import Check
 from sightline_synthetics.datadog_tests.journey_tests import compile_journey
-from sightline_synthetics.datadog_tests.model import Compiled, Destination, Fidelity, unsupported
+from sightline_synthetics.datadog_tests.model import Compiled, Destination, Fidelity, Json, unsupported
 from sightline_synthetics.datadog_tests.probe_tests import compile_probe
 from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.probes.model import Probe
@@ -50,3 +52,10 @@ def compile_check(check: Check, runner: Runner, destination: Destination, *, str
 def make_document(compiled: Compiled) -> Document:
     """Return the document of a compiled test. Its key is the name of the journey or probe."""
     return Document(Kind.SYNTHETICS, compiled.name, compiled.body or {})
+
+
+def read_earlier_test(directory: Path, name: str) -> Json | None:
+    """Return the test that a directory has for a journey or probe; None if there is none, or its file is malformed."""
+    file = directory / file_name(Document(Kind.SYNTHETICS, name, {}))
+    documents = read([file])[0] if file.is_file() else []
+    return dict(documents[0].body) if documents else None
