@@ -122,14 +122,25 @@ def test_monitors_that_were_written_to_files_keep_their_runner(write_project, cl
     assert choose() == "demo"
 
 
-@table(
-    ("project", "tag"), {"one": (ONE, "env:staging"), "several": (TWO + ALL, "env:demo"), "none": (None, "env:demo")}
-)
+@table(("project", "tag"), {"one": (ONE, "env:staging"), "none": (None, "env:demo")})
 def test_printed_monitors_read_what_a_runner_sends(write_project, cli, project, tag):
     write_project(project)
     printed = cli("journeys monitors --dir journeys --no-slo --json")
     assert all(tag in monitor["body"]["tags"] for monitor in printed.data)
-    assert ("several environments" in printed.text) == (project == TWO + ALL)
+
+
+@table(
+    ("command", "fix"),
+    {
+        "monitors": ("monitors", "--env staging or --env prod"),
+        "pods": ("kubernetes --image journeys:1 --target https://example.com", "--env SIGHTLINE_ENV=staging or"),
+    },
+)
+def test_nothing_is_printed_for_an_environment_that_nobody_chose(write_project, cli, command, fix):
+    write_project(TWO + ALL)
+    printed = cli(f"journeys {command}", code=2)
+    assert not printed.out
+    assert fix in printed.text
 
 
 def test_printed_monitors_warn_of_a_name_that_a_runner_would_translate(write_project, cli):
@@ -143,7 +154,7 @@ def test_printed_monitors_warn_of_a_name_that_a_runner_would_translate(write_pro
     {
         "the project's": (ONE + ALL, "", {"DD_ENV": "staging"}, "environment: staging"),
         "a given one": (ONE + ALL, "--env DD_ENV=qa", {"DD_ENV": "qa"}, f"{UNREAD} env:qa"),
-        "several": (TWO + ALL, "", {}, "choose one with --env SIGHTLINE_ENV=NAME"),
+        "one of several": (TWO + ALL, "--env SIGHTLINE_ENV=prod", {"SIGHTLINE_ENV": "prod"}, "environment: prod"),
     },
 )
 def test_a_pod_gets_the_environment_as_a_variable(write_project, cli, *, project, option, expected, said):

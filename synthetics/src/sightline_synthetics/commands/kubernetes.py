@@ -169,9 +169,10 @@ def _choose_env(variables: Mapping[str, str], directory: Path, location: str, co
     if tags.project is None:
         return {}
     chosen = tags.choose("", variables)
-    tags.announce(chosen, console, f"--env {ENV_VARIABLE}=NAME")
     if chosen.possible:
-        console.warn(f"unless a Secret has {ENV_VARIABLE}, the pods send env:{DEFAULT_ENV}, and an outage pages nobody")
+        fix = "choose one: " + " or ".join(f"--env {ENV_VARIABLE}={value}" for value in chosen.possible)
+        raise SightlineError(chosen.describe_doubt(), why="monitors see only the runs of their environment", help=fix)
+    tags.announce(chosen, console, f"--env {ENV_VARIABLE}=NAME")
     if read_env_variables(variables) or chosen.value in {"", DEFAULT_ENV}:
         return {}
     return {"DD_ENV": chosen.value}

@@ -133,5 +133,6 @@ def _choose_env(given: str | None, directory: Path | None, console: Console) -> 
             console.warn(f"the monitors read env:{stored}, but a runner with `--env {given}` sends another tag")
         return stored
     if chosen.possible:
-        console.warn(f"{chosen.describe_doubt()}; without --env, the monitors read env:{DEFAULT_ENV}")
+        fix = "choose one: " + " or ".join(f"--env {value}" for value in chosen.possible)
+        raise SightlineError(chosen.describe_doubt(), why="monitors see only the runs of their environment", help=fix)
     return normalize_env(chosen.value or DEFAULT_ENV)
