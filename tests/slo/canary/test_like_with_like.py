@@ -27,7 +27,7 @@ EXPORTS = [stable(30, 6, endpoint="/export"), new(300, 60, endpoint="/export")]
         "a new route that is broken": ([*BUSY, new(4, 4)], WORSE, "/pay is worse by itself"),
         "a route that only the new version gets now": ([*BUSY, stable(12, 0, last=16), new(4, 4)], WORSE, "/pay is"),
         "and that has always failed": ([*BUSY, stable(12, 12, last=16), new(4, 4)], NO_WORSE, ""),
-        "a rare route without a request": ([*BUSY, stable(2, 0)], NO_WORSE, "no request there: /pay"),
+        "a rare route without a request": ([*BUSY, stable(1, 0)], NO_WORSE, ""),
         "renamed routes": ([stable(endpoint="/v1"), new(endpoint="/v2")], NO_WORSE, ""),
         "renamed and worse": ([stable(endpoint="/v1"), new(bad=9, endpoint="/v2")], WORSE, ""),
         "fails before it has a route": ([*BUSY, stable(1, 1, endpoint="UNKNOWN"), new(300, 300, endpoint="UNKNOWN")],

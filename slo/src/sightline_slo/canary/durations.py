@@ -24,8 +24,8 @@ _MIN_LONGER_S = 0.05
 WINDOW_S = 10 * MINUTE_S
 """A slow start delays a pass for so long at most."""
 _SLOW_TOLERANCE = 0.005
-_MIN_MINUTES = 5
-"""With fewer minutes, one pause cannot be told from the first of many."""
+_LASTING_FACTOR = 2
+_MIN_SHARE_OF_TIME = 0.1
 _MIN_REQUESTS = 5
 _NOISE = 10
 """The mean of few requests must be longer still, the more so the more routes are tried."""
@@ -58,9 +58,14 @@ def find_longer_mean(events: Events, rollout: Rollout) -> str | None:
     routes = {route: _add_usual(new[route], usual[route]) for route in usual}
     candidates = [("requests", _add_by_minute(pair for own in routes.values() for pair in own.items()), whole)]
     candidates += [(f"requests on {route}", routes[route], usual[route]) for route in routes if route]
+    usual_seconds = sum(timing.usual_seconds for own in routes.values() for timing in own.values())
     for name, minutes, compared in candidates:
-        if _is_much_longer(_add_lasting(minutes, rollout), compared.requests, len(candidates)):
-            own = _add(minutes.values())
+        own = _add(minutes.values())
+        if not _is_much_longer(own, compared.requests, len(candidates)):
+            continue
+        # Of many routes, some always have an outlier. Those of a route count only if they weigh on the service.
+        weighs = own.seconds - own.usual_seconds >= _MIN_SHARE_OF_TIME * usual_seconds
+        if _is_mostly_slow(minutes) or (weighs and not _was_one_pause(minutes, rollout)):
             against = f"{_format_ms(own.usual_seconds / own.requests)} in {name_version(rollout.stable)}"
             return f"its {name} take {_format_ms(own.seconds / own.requests)} on average, against {against}"
     return None
@@ -88,12 +93,17 @@ def _is_much_longer(timing: _Timing, stable_requests: float, tests: int) -> bool
     return timing.seconds >= max(factor * timing.usual_seconds, timing.usual_seconds + _MIN_LONGER_S * timing.requests)
 
 
-def _add_lasting(minutes: _Minutes, rollout: Rollout) -> _Timing:
-    """Return the sum without the worst minute, unless that is the last one, which may be the first of many."""
-    worst = max(minutes, key=lambda number: minutes[number].seconds - minutes[number].usual_seconds, default=0)
-    if worst == 0 or rollout.end - rollout.start < _MIN_MINUTES * MINUTE_S:
-        return _add(minutes.values())
-    return _add(timing for number, timing in minutes.items() if number != worst)
+def _is_mostly_slow(minutes: _Minutes) -> bool:
+    slow = [timing for timing in minutes.values() if timing.seconds >= _MANY_TIMES * timing.usual_seconds]
+    return len(slow) > len(minutes) / 2
+
+
+def _was_one_pause(minutes: _Minutes, rollout: Rollout) -> bool:
+    """Whether only one minute of a whole window was slow. In the last minute, it may be the first of many."""
+    worst = max(minutes, key=lambda number: minutes[number].seconds - minutes[number].usual_seconds)
+    others = _add(timing for number, timing in minutes.items() if number != worst)
+    is_whole = rollout.end - rollout.start >= WINDOW_S
+    return is_whole and worst > 0 and others.seconds <= _LASTING_FACTOR * others.usual_seconds
 
 
 def _list_minutes(events: Events, version: str, start: int, end: int) -> dict[str, _Minutes]:

@@ -3,6 +3,7 @@
 A request that never ends is never counted, so its absence is the only trace that it leaves.
 """
 
+import math
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
@@ -13,8 +14,9 @@ from sightline_slo.canary.model import HOUR_S, SILENT_ROUTES, Events, Points, Si
 from sightline_slo.canary.pairing import list_minutes
 from sightline_slo.canary.rollout import Rollout
 
-_MIN_EXPECTED = 10
-"""By chance, none of so many requests arrives in one of 22,000 cases."""
+_MIN_EXPECTED = 5
+_CHANCE = 0.05
+"""That a look finds any of the routes silent by chance, and so delays a pass."""
 _MAX_ANSWERED_SHARE = 0.1
 _MAX_RENAMED_FACTOR = 2
 
@@ -61,6 +63,7 @@ def _list_unexplained(events: Events, comparison: Comparison) -> Iterator[_Silen
 def _list_silences(comparison: Comparison) -> Iterator[_Silence]:
     """Yield the routes that are silent in the whole counted time, or since their last answer."""
     rollout = comparison.rollout
+    min_expected = max(_MIN_EXPECTED, math.log((1 + len(comparison.routes)) / _CHANCE))
 
     @cache
     def find_scale(start: int) -> float:
@@ -74,7 +77,7 @@ def _list_silences(comparison: Comparison) -> Iterator[_Silence]:
         for start in (rollout.start, max(rollout.start, last + 1)) if route else ():
             expected = find_scale(start) * _count_stable(versions.get(rollout.stable, {}), rollout, start)
             answered = add_between([new], start, rollout.end).total
-            if expected >= _MIN_EXPECTED and answered <= _MAX_ANSWERED_SHARE * expected:
+            if expected >= min_expected and answered <= _MAX_ANSWERED_SHARE * expected:
                 yield _Silence(route, start, answered, expected)
                 break
 
