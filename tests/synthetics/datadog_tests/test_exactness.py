@@ -43,7 +43,7 @@ FIELDS = {
     ],
     "body": ["", '{"a": {"b": 1}}', "Größe\n", '{"key": "${secret:TOKEN}"}', "key=${secret:TOKEN}"],
     "follow_redirects": [False],
-    "allow_login": ["then the test follows redirects too"],
+    "allow_login": ["strangers must get the form"],
 }  # fmt: skip
 EXPECTATIONS = {
     "status": [200, 302, 404, [200, 204], [200, 301]],
@@ -92,9 +92,7 @@ def test_an_exact_test_sends_and_decides_the_same(runner: Runner, count: int) ->
         moves = chance.choices([301, 302, 303, 307, 308], k=chance.choice([0, 0, 0, 0, 1, 1, 2, 10, 11]))
         answers = [*map(move, moves), chance.choice(ANSWERS)]
         compiled, original, copy = compare(runner, http, answers)
-        settings = [item.what for item in compiled.settings]
-        is_stricter = moves and "login" in settings and not compiled.body["options"]["follow_redirects"]
-        is_announced = is_stricter or (BROKEN in answers and "body" in settings)
+        is_announced = BROKEN in answers and "body" in [item.what for item in compiled.settings]
         if compiled.steps[0].fidelity is Fidelity.EXACT and not is_announced:
             assert copy == original, (http, answers)
             verdicts[original[0]] += 1
@@ -118,21 +116,20 @@ def test_a_healthy_site_passes_both(runner: Runner, http: dict[str, Any], answer
 @pytest.mark.parametrize(
     ("http", "location", "verdict"),
     [
-        ({}, "/login", False),
+        ({}, "/next", True),
         ({"expect": {"contains": "healthy"}}, "/login", False),
         ({"allow_login": "strangers must get the form"}, "/login", True),
         ({"expect": {"contains": "open"}}, "/next", True),
     ],
 )
-def test_a_login_page_passes_neither(runner: Runner, http: dict[str, Any], location: str, *, verdict: bool) -> None:
+def test_only_a_redirect_to_a_login_fails(runner: Runner, http: dict[str, Any], location: str, *, verdict: bool) -> None:
     _, original, copy = compare(runner, http, [move(302, location)])
     assert (original[0], copy[0]) == (verdict, verdict)
 
 
 def test_what_another_origin_may_get_is_reported(runner: Runner) -> None:
-    http = {"headers": {"X-Key": "k"}, "expect": {"contains": "open"}}
     with serve_http({"/": OK}) as other:
-        compiled, _, _ = compare(runner, http, [move(302, other.url)])
+        compiled, _, _ = compare(runner, {"headers": {"X-Key": "k"}}, [move(302, other.url)])
     assert [headers.get("x-key") for _, _, headers, _ in other.seen] == [None, "k"]
     assert "redirects" in [item.what for item in compiled.settings]
 

@@ -21,7 +21,6 @@ from sightline_synthetics.datadog_tests.variables import check_plain, name_varia
 from sightline_synthetics.probes.model import (
     REDIRECTS,
     SECRET,
-    SUCCESSES,
     DnsProbe,
     HttpProbe,
     Probe,
@@ -34,11 +33,6 @@ from sightline_synthetics.probes.value_parsers import is_ip_address
 
 RECORD_TYPES = ("A", "AAAA", "CNAME", "MX", "NS", "TXT")
 MAX_TIMEOUT_S = 60
-_ONLY_BODY_TELLS = "Datadog cannot tell a login page, so one passes if it has what `expect` names"
-_ANY_REDIRECT_FAILS = (
-    "Datadog cannot tell a login page, so the test fails at any redirect; "
-    "if the URL redirects, use its last address, or add `expect.contains`"
-)
 
 
 @dataclass(slots=True)
@@ -113,8 +107,8 @@ def _describe(probe: Probe, target: str) -> _Test:
 
 
 def _describe_http(probe: HttpProbe, target: str) -> _Test:
-    test = _Test("http")
     follows = probe.follow_redirects and REDIRECTS.isdisjoint(probe.statuses)
+    test = _Test("http", options={"follow_redirects": follows, "httpVersion": "http1"})
     url, body, notes = probe.find_url(target), probe.body, list[str]()
     if urlsplit(url).username is not None:
         raise UnsupportedError("the URL has credentials; send them in a header, as `${secret:NAME}`")
@@ -128,11 +122,6 @@ def _describe_http(probe: HttpProbe, target: str) -> _Test:
         notes.append("the probe follows redirects of another status, but the test none; set `follow_redirects: false`")
     if not all(text and text.isascii() for text in (*probe.body_contains, *probe.header_values.values())):
         notes.append("Datadog does not document how it looks for a text that is empty or not ASCII")
-    if follows and probe.allow_login is None and not SUCCESSES.isdisjoint(probe.statuses or SUCCESSES):
-        # Datadog has no assertion on the address at which a request ends, so only the body can tell a login page.
-        follows = probe.checks_body
-        test.settings.append(approximated("login", _ONLY_BODY_TELLS if follows else _ANY_REDIRECT_FAILS))
-    test.options = {"follow_redirects": follows, "httpVersion": "http1"}
     if follows and (headers or body):
         test.settings.append(approximated("redirects", "Datadog may send the headers and the body to another origin"))
     if not probe.checks_body and probe.method != "HEAD":
