@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import lru_cache
 from typing import NamedTuple
 
 MINUTE_S = 60
@@ -50,6 +51,9 @@ class Counts:
         """The share of bad events; 0 without events."""
         return self.bad / self.total if self.total else 0.0
 
+
+share_counts = lru_cache(maxsize=4096)(Counts)
+"""Like `Counts`. Most points of a large service have the same few small counts, which so take memory only once."""
 
 Points = Mapping[int, Counts]
 """By the Unix time at which a step begins. Good events may be counted a step after their total, so `bad` can be < 0."""
@@ -105,7 +109,7 @@ def add_by_key(series: Iterable[tuple[str, Points]]) -> dict[str, Points]:
                 pair[1] += counts.total
             else:
                 own[second] = [counts.bad, counts.total]
-    return {key: {second: Counts(*pair) for second, pair in own.items()} for key, own in sums.items()}
+    return {key: {second: share_counts(*pair) for second, pair in own.items()} for key, own in sums.items()}
 
 
 def list_versions(events: Events) -> Versions:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
@@ -148,10 +149,12 @@ class PrometheusSource:
         """Return the lines of this environment, or of that which the lines `like` have."""
         lines = []
         possible = []
+        # Cached, so that all lines share one number for each step.
+        find_start = cache(lambda second: second - times.step)
         for selector, query in queries:
             selected = {value for _, operator, value in selector.matchers if operator == "="}
             for labels, values in self.api.matrix(query, times.start + times.step, times.end, times.step):
-                if points := {second - times.step: value for second, value in values if value > 0}:
+                if points := {find_start(second): value for second, value in values if value > 0}:
                     lines.append(_make_line(selector, labels, points, layout))
                     stated = known.pick_label(labels, known.ENV_LABELS)
                     # A namespace, or an environment that the SLO asks for, need not have the name of `self.env`.

@@ -20,7 +20,17 @@ from sightline_slo.canary.indicators import (
     add_terms,
 )
 from sightline_slo.canary.labels import NGINX_LABELS
-from sightline_slo.canary.model import MINUTE_S, NO_VERSION, STATUSES, Counts, Events, Group, Question
+from sightline_slo.canary.model import (
+    HOUR_S,
+    MINUTE_S,
+    NO_VERSION,
+    STATUSES,
+    Counts,
+    Events,
+    Group,
+    Question,
+    share_counts,
+)
 from sightline_slo.suggestions.known_names import is_health_check
 
 MAX_POINTS = 1490
@@ -32,6 +42,7 @@ MAX_VALUES = 400_000
 """Of the totals of all SLOs, which then take about 200 MB. Above it, the instances are left out."""
 _SAMPLES_AGO_S = (0, 30 * MINUTE_S)
 _MIN_PAUSE_S = 5 * MINUTE_S
+_NO_COUNTS = Counts()
 _METHOD = re.compile(r"^[A-Za-z]+ (?=/)")
 _NO_ROUTE = re.compile(
     r"((http_)?(get|head|post|put|patch|delete|options)(_|$))?(\d{3}|/?\*+|<?(un(known|matched)|not_?found|none)>?)?"
@@ -96,7 +107,8 @@ def _add_status(status: str, indicator: Indicator, lines: Sequence[Line], versio
     if sum(good.get(line.query, 0) * sum(line.points.values()) for line in own) < 1:
         return {}
     pairs = ((line, indicator.total if line.status == status else {}) for line in lines)
-    return _add_lines(pairs, indicator.total, times)
+    first_seen = min(second for line in lines if line.version == version for second in line.points)
+    return _add_lines(pairs, indicator.total, replace(times, start=max(times.start, first_seen - HOUR_S)))
 
 
 def _limit_size(indicator: Indicator, layout: Layout, start: int, now: int, max_values: int) -> tuple[Range, Layout]:
@@ -151,8 +163,8 @@ def _add_lines(lines: Iterable[tuple[Line, Terms]], total: Terms, times: Range) 
         for second, value in line.points.items() if bad_factor or total_factor else ():
             if times.start <= second < times.end:
                 points = events[Group(line.version, route, line.instance)]
-                before = points.get(second, Counts())
-                points[second] = Counts(before.bad + bad_factor * value, before.total + total_factor * value)
+                before = points.get(second, _NO_COUNTS)
+                points[second] = share_counts(before.bad + bad_factor * value, before.total + total_factor * value)
     return dict(events)
 
 

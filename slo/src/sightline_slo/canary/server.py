@@ -26,7 +26,7 @@ OPTIONAL_ARGUMENTS = ("slos", "step", "ignore", "pass-on-timeout")
 SINCE_S = 3 * HOUR_S
 MEMORY_LIMIT = "1Gi"
 MAX_LOOKS = 2
-"""At once. A look at the largest service takes about 400 MiB of the `MEMORY_LIMIT`."""
+"""At once. A look at 2,000 routes with five statuses each takes a third of the `MEMORY_LIMIT`."""
 _MAX_QUEUE_S = 40
 """Argo Rollouts waits a minute for an answer, and the look itself takes time too."""
 
