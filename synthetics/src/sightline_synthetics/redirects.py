@@ -11,7 +11,8 @@ ARROW = " -> "
 _PAGE_METHODS = frozenset({"GET", "HEAD"})
 # A whole segment of a path, such as `sign_in` or `wp-login.php`, or where OAuth and Rails ask for a login.
 _LOGIN = re.compile(
-    r"(^|/)(([a-z]+[-_])?(log|sign)[-_]?(in|on)([-_.][a-z]+)?|sso|authorize|sessions?/new)(/|$)|/openid-connect/auth$",
+    r"(^|[/:])(([a-z]+[-_]|user)?(log|sign)[-_]?(in|on)(\.[a-z]+|[-_](form|page|required))?|sso|authorize)(/|$)"
+    r"|(^|/)(sessions?/new|oauth2/start)(/|$)|/auth/?$",
     re.IGNORECASE,
 )
 _LOGOUT = re.compile(r"(?<![a-z])(log|sign)[-_]?(out|off)(?![a-z])", re.IGNORECASE)
@@ -20,6 +21,8 @@ _LANGUAGE = re.compile(r"^/[a-z]{2}([-_][A-Za-z]{2,4})?(?=/|$)")
 _INDEX = re.compile(r"/index\.[a-z]+$")
 _AROUND_PATH = re.compile(r"^(\w+:)?//[^/]*|[?#;].*")
 _TRACKING = re.compile(r"utm_\w+|gclid|fbclid")
+_REFERRER = re.compile(r"utm_\w+|from|ref|referr?er|source", re.IGNORECASE)
+"""These parameters say where a visitor came from, also after a harmless redirect."""
 _ID = re.compile(r"(?<=/)([0-9]+|[0-9a-f-]{16,})(?=/|$)")
 
 
@@ -105,9 +108,9 @@ def _keeps_query(asked: ParseResult, last: ParseResult) -> bool:
 
 
 def _is_login(url: ParseResult) -> bool:
-    """Whether its path names a login, or a parameter does, as in `index.php?page=login`."""
-    words = [value for _, value in parse_qsl(url.query) if "/" not in value]
-    return any(_LOGIN.search(text) for text in (url.path, *words))
+    """Whether its path or fragment names a login, or a parameter does, as in `index.php?page=login`."""
+    words = [value for name, value in parse_qsl(url.query) if "/" not in value and not _REFERRER.fullmatch(name)]
+    return any(_LOGIN.search(text) for text in (url.path, url.fragment.partition("?")[0], *words))
 
 
 def _is_single_sign_on(asked: ParseResult, last: ParseResult) -> bool:
@@ -121,11 +124,16 @@ def _is_single_sign_on(asked: ParseResult, last: ParseResult) -> bool:
 
 def _asks_for_login(asked: ParseResult, last: ParseResult) -> bool:
     """Whether a request was refused for lack of a session. Forms about the account lead to the login when they work."""
-    if _is_login(asked) or _LOGOUT.search(asked.path):
+    if _LOGOUT.search(asked.path):
         return False
     # Many frameworks say where to go after the login, as in `?next=/admin/pages`.
-    return_paths = {_normalise(_AROUND_PATH.sub("", value)) for _, value in parse_qsl(last.query) if "/" in value}
-    if _normalise(asked.path) in return_paths - {_normalise(last.path)}:
+    addresses = [value for name, value in parse_qsl(last.query) if "/" in value and not _REFERRER.fullmatch(name)]
+    return_paths = {_normalise(_AROUND_PATH.sub("", address)) for address in addresses} - {_normalise(last.path)}
+    leads_back = _normalise(asked.path) in return_paths
+    if _is_login(asked):
+        # A page may only be named like a login, as `/settings/sso` is.
+        return leads_back and _is_login(last) and not last.path.startswith(asked.path)
+    if leads_back:
         return True
     return (_is_login(last) or _is_single_sign_on(asked, last)) and not _ACCOUNT_FORM.search(asked.path)
 

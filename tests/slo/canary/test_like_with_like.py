@@ -23,7 +23,7 @@ EXPORTS = [stable(30, 6, endpoint="/export"), new(300, 60, endpoint="/export")]
         "a broken route": ([*BUSY, stable(12, 0), new(4, 4)], WORSE, "/pay is worse by itself"),
         "a route broken in both": ([*BUSY, stable(12, 12), new(4, 4)], NO_WORSE, ""),
         "a suspect route": ([*BUSY, stable(3, 0), new(1, 1, 4, 2)], TOO_LITTLE, "/pay may be broken"),
-        "one failure on a rare route": ([*BUSY, stable(2, 0), new(1, 1, 5, 5)], NO_WORSE, ""),
+        "one failure on a rare route": ([*BUSY, stable(1, 0), new(1, 1, 5, 5)], NO_WORSE, ""),
         "a new route that is broken": ([*BUSY, new(4, 4)], WORSE, "/pay is worse by itself"),
         "a route that only the new version gets now": ([*BUSY, stable(12, 0, last=16), new(4, 4)], WORSE, "/pay is"),
         "and that has always failed": ([*BUSY, stable(12, 12, last=16), new(4, 4)], NO_WORSE, ""),

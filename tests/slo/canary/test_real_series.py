@@ -176,7 +176,7 @@ def events(metric, selector):
 @table(
     ("service", "options", "verdict", "minute", "said"),
     {
-        "good": ("good", [], "no_worse", 6, ""),
+        "good": ("good", [], "no_worse", 6, "only the mean duration was checked"),
         "crashing": ("crashing", [], "worse", 6, "restarted 2 times"),
         "crashing, switched off": ("crashing", ["--ignore", "restarts"], "no_worse", 8, "it is switched off"),
         "a new ID at each start": ("new-ids", [], "worse", 6, "restarted 2 times"),

@@ -31,11 +31,12 @@ MOVED = {"status": "3xx"}
         "an added route redirects": ([*BUSY, new(100, rejected=100, **MOVED)], NO_WORSE, ""),
         "a busy added route rejects": ([*BUSY, new(200, rejected=200)], NO_WORSE, ""),
         "failures that the SLO leaves out": ([stable(), new(rejected=30, status="5xx")], WORSE, "(30 %) with 5xx"),
+        "a few of them": ([stable(), new(rejected=4, status="5xx")], WORSE, "(4 %) with 5xx"),
         "never answers a route": ([*BUSY, stable(3000, 0)], TOO_LITTLE, "0 of the about 6,500 requests expected on"),
         "never answers a small route": ([*BUSY, stable(12, 0)], TOO_LITTLE, "expected on /pay"),
         "has stopped answering it": ([*BUSY, stable(90, 0), new(30, last=3)], TOO_LITTLE, "0 of the about 58 req"),
         "answers it again": ([*BUSY, stable(90, 0), new(30, first=4)], NO_WORSE, ""),
-        "answers few of its requests": ([*BUSY, stable(300, 0), new(2)], TOO_LITTLE, "26 of the about"),
+        "answers few of its requests": ([*BUSY, stable(300, 0), new(20)], TOO_LITTLE, "260 of the about"),
         "nobody calls it any more": ([*BUSY, stable(90, 0, last=5), new(30, last=5)], NO_WORSE, ""),
         "it has a new name": ([*BUSY, stable(90, 0), new(30, endpoint="/v2")], NO_WORSE, ""),
         "another route is added": ([*BUSY, stable(90, 0), new(300, endpoint="/v2")], TOO_LITTLE, "on /pay"),
@@ -74,7 +75,7 @@ def test_the_signal_of_5xx_is_no_stricter_than_the_tolerance():
 def test_a_service_without_durations_passes_and_is_told():
     report = look(indicator(stable(), new(), timed={"missing": 1}))
     assert report.verdict is NO_WORSE
-    assert "Not checked for duration: no histogram of the requests' durations was found." in format_text(report)
+    assert "Not checked for duration: the histogram of durations cannot be used" in "".join(format_text(report))
 
 
 @table(

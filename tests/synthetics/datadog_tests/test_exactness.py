@@ -122,7 +122,7 @@ def test_a_healthy_site_passes_both(runner: Runner, http: dict[str, Any], answer
         ({"expect": {"contains": "open"}}, "/next", True),
     ],
 )
-def test_only_a_redirect_to_a_login_fails(runner: Runner, http: dict[str, Any], location: str, *, verdict: bool) -> None:
+def test_only_a_login_page_fails(runner: Runner, http: dict[str, Any], location: str, *, verdict: bool) -> None:
     _, original, copy = compare(runner, http, [move(302, location)])
     assert (original[0], copy[0]) == (verdict, verdict)
 

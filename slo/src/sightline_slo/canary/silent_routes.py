@@ -17,7 +17,7 @@ from sightline_slo.canary.rollout import Rollout
 _MIN_EXPECTED = 5
 _CHANCE = 0.05
 """That a look finds any of the routes silent by chance, and so delays a pass."""
-_MAX_ANSWERED_SHARE = 0.1
+_MAX_ANSWERED_SHARE = 0.25
 _MAX_RENAMED_FACTOR = 2
 
 
@@ -77,9 +77,16 @@ def _list_silences(comparison: Comparison) -> Iterator[_Silence]:
         for start in (rollout.start, max(rollout.start, last + 1)) if route else ():
             expected = find_scale(start) * _count_stable(versions.get(rollout.stable, {}), rollout, start)
             answered = add_between([new], start, rollout.end).total
-            if expected >= min_expected and answered <= _MAX_ANSWERED_SHARE * expected:
+            if answered <= _MAX_ANSWERED_SHARE * expected and _weigh_absence(answered, expected) >= min_expected:
                 yield _Silence(route, start, answered, expected)
                 break
+
+
+def _weigh_absence(answered: float, expected: float) -> float:
+    """Return the expected requests of which none arrives with the same chance, by Chernoff's bound."""
+    if not answered:
+        return expected
+    return expected - answered - answered * math.log(expected / answered)
 
 
 def _count_stable(points: Points, rollout: Rollout, start: int) -> float:

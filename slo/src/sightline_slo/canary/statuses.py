@@ -9,7 +9,7 @@ from sightline_slo.canary.rollout import Rollout
 from sightline_slo.canary.routes import find_broken_route, list_unseen_routes
 from sightline_slo.canary.text import format_counts, name_route
 
-_TOLERANCES = {REDIRECTS: 0.005, CLIENT_ERRORS: 0.05, SERVER_ERRORS: 0.05}
+_TOLERANCES = {REDIRECTS: 0.005, CLIENT_ERRORS: 0.05, SERVER_ERRORS: 0.01}
 """Each grows by the stable version's share, which must so also double. Scanners cause 4xx, but hardly any redirects."""
 _ROUTE_TOLERANCE = 0.3
 _TESTS = 2 * len(_TOLERANCES) / sequential.SIGNAL_SHARE
@@ -19,7 +19,7 @@ _TESTS = 2 * len(_TOLERANCES) / sequential.SIGNAL_SHARE
 def judge_status(status: str, events: Events, rollout: Rollout, slo_tolerance: float) -> Signal:
     """Return the signal for events in which the answers with a class of status are the bad ones.
 
-    The signal of 5xx is never stricter than `slo_tolerance`, the largest share that an SLO allows.
+    The signal of 5xx is never stricter than `slo_tolerance`, the tolerance of the strictest SLO.
     """
     if not any(counts.bad for group in events if group.version == rollout.version for counts in events[group].values()):
         return Signal(status, Verdict.NO_WORSE)

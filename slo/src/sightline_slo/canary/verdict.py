@@ -184,7 +184,7 @@ def _judge_status(status: str, release: Release, question: Question, comparisons
         return Signal(status, Verdict.NOT_JUDGED, "it is switched off")
     if not release.statuses:
         return Signal(status, Verdict.NOT_JUDGED, "the events have no status")
-    slo_tolerance = max(comparison.tolerance for comparison in comparisons)
+    slo_tolerance = min(comparison.tolerance for comparison in comparisons)
     return judge_status(status, release.statuses[status], comparisons[0].rollout, slo_tolerance)
 
 
