@@ -103,13 +103,13 @@ def run_step(ask, first, more=""):
 
 def test_each_step_is_judged_by_its_own_traffic():
     ask = start_server(stable(9000, 0), new(1000, first=30), new(0, 300, first=15))
-    assert run_step(ask, 29) == ("no_worse", 26)
+    assert run_step(ask, 29) == ("no_worse", 24)
     assert run_step(ask, 15) == ("worse", 11)
 
 
 def test_a_step_that_follows_at_once_begins_again():
     ask = start_server(stable(9000, 0), new(1000, first=30))
-    assert [run_step(ask, 29), run_step(ask, 26)] == [("no_worse", 26), ("no_worse", 23)]
+    assert [run_step(ask, 29), run_step(ask, 24)] == [("no_worse", 24), ("no_worse", 21)]
 
 
 def test_a_step_that_was_skipped_by_hand_leaves_nothing_to_the_next():
@@ -130,7 +130,7 @@ def test_the_last_measurement_of_a_step_may_pass_on_timeout(more, found):
     assert run_step(start_server(stable(90, 0), new(10, first=31)), 30, more) == found
 
 
-@table(("wait", "warns"), {"too short for a step": ("4m", True), "long enough": ("5m", False)})
+@table(("wait", "warns"), {"too short for a step": ("6m", True), "long enough": ("7m", False)})
 def test_render_warns_of_a_wait_in_which_nothing_can_pass(wait, warns, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     assert run(["canary", *RENDER, "--wait", wait]) == 0

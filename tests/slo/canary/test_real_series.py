@@ -8,7 +8,13 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_slo.canary import waiting
+from sightline_slo.canary.indicators import Indicator
+from sightline_slo.canary.model import Question
+from sightline_slo.canary.prometheus import PrometheusSource
+from sightline_slo.canary.promql import Selector
+from sightline_slo.canary.release import read_release
 from sightline_slo.commands import _canary
+from sightline_slo.status.prometheus_api import PrometheusApi
 from tests.support.servers.fixtures import require
 from tests.support.servers.native_histograms import FLAGS, write_histograms
 from tests.support.servers.prometheus import PROGRAMS, Prometheus
@@ -177,7 +183,7 @@ def events(metric, selector):
     ("service", "options", "verdict", "minute", "said"),
     {
         "good": ("good", [], "no_worse", 6, "only the mean duration was checked"),
-        "crashing": ("crashing", [], "worse", 6, "restarted 2 times"),
+        "crashing": ("crashing", [], "worse", 5, "restarted 2 times"),
         "crashing, switched off": ("crashing", ["--ignore", "restarts"], "no_worse", 8, "it is switched off"),
         "a new ID at each start": ("new-ids", [], "worse", 6, "restarted 2 times"),
         "a rare series shows no second restart": ("one-restart", [], "too_little_data", 12, "restarted 1 time"),
@@ -245,6 +251,15 @@ def test_what_the_callers_count_in_istio(server, wait, *, service, version, verd
     sli = events(ISTIO["metric"], f'job="{service}"')
     data, _ = wait(server, service, "--version", version, "--env", "prod", sli=sli)
     assert (data["verdict"], said in data["summary"]) == (verdict, True), data
+
+
+def test_a_restart_is_seen_before_its_step_has_ended(server):
+    source = PrometheusSource(PrometheusApi(server.url))
+    counter = {Selector(f"{METRIC}_count", (("job", "=", "crashing"),)): 1}
+    failures = {Selector("none", ()): 1}
+    slo = Indicator("slo", "", frozenset(), source, 0.01, failures, counter, requests=counter)
+    release = read_release([slo], Question("crashing", "2", BEGAN), BEGAN + 181)
+    assert [len(process.restarts) for process in release.processes if process.version == "2"] == [1]
 
 
 @pytest.fixture(scope="module", params=MAJORS)

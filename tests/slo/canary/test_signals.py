@@ -67,6 +67,11 @@ def test_verdict(traffic, verdict, said):
     assert (report.verdict, report.is_final, said in text) == (verdict, verdict is not TOO_LITTLE, True), text
 
 
+@table(("minutes", "verdict"), {"young": (5, TOO_LITTLE), "watched long enough": (6, NO_WORSE)})
+def test_a_busy_version_is_watched_for_some_minutes(minutes, verdict):
+    assert look(indicator(stable(9000, 4), new(9000, first=minutes))).verdict is verdict
+
+
 def test_the_signal_of_5xx_is_no_stricter_than_the_tolerance():
     slo = indicator(stable(), new(rejected=10, status="5xx"))
     assert [look(slo, tolerance=budgets).verdict for budgets in (3, 40)] == [WORSE, NO_WORSE]

@@ -1,5 +1,6 @@
 """Reads all that one look at a release needs: the events of its SLOs, their statuses, and the processes."""
 
+import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -166,8 +167,8 @@ def _read_processes(slos: Sequence[Measured], question: Question, start: int, no
     busiest = max(slos, key=lambda slo: _count_events(slo.versions.values()))
     source = busiest.indicator.source
     step = _PROCESS_STEP_S if (now - start) / _PROCESS_STEP_S <= MAX_POINTS else MINUTE_S
-    # A restart counts at once, also in the newest data, which may be incomplete.
-    times = Range(start // step * step, now // step * step, step)
+    # A restart counts at once, also in the step that has not ended yet.
+    times = Range(start // step * step, math.ceil(now / step) * step, step)
     try:
         processes = source.read_processes(busiest.indicator, question, times, busiest.reading.layout)
     except UnsplittableError:

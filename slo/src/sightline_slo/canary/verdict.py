@@ -37,6 +37,8 @@ if TYPE_CHECKING:
 _MIN_ROUTE_TOLERANCE = 0.05
 """A route is worse by itself beyond twice the tolerance, and this much."""
 _MAX_LATE_S = 120
+_MIN_WATCHED_S = 4 * MINUTE_S
+"""A busy service has enough requests within seconds, before a leak of connections or memory can show."""
 
 
 def decide(release: Release, question: Question, *, is_last: bool) -> tuple[Report, Rollout | None]:
@@ -52,6 +54,8 @@ def decide(release: Release, question: Question, *, is_last: bool) -> tuple[Repo
     # A restart also counts in the warm-up, and stays unsettled across the steps.
     restarts = _judge_restarts(release, question, rollout.stable, rollout.first_seen)
     wait = ""
+    if rollout.end - rollout.start < _MIN_WATCHED_S:
+        wait = "a pass needs four minutes after the warm-up"
     if question.step_since is not None:
         own_start = question.step_since // release.step * release.step + release.step + question.warm_up_s
         # Until the step has traffic of its own, the earlier steps can still show that the version is worse.

@@ -214,7 +214,7 @@ def render_command(
     if wait_s >= SINCE_S:
         raise click.BadParameter(f"it must be less than {SINCE_S // HOUR_S} hours", param_hint="--wait")
     console = Console.detect()
-    if wait_s < max(warm_up_s, 2 * MINUTE_S) + 3 * MINUTE_S:
+    if wait_s < warm_up_s + 6 * MINUTE_S:
         console.warn("a step is judged by its own traffic, so this --wait may end before any version can pass")
     arguments = [f"--tolerance={tolerance:g}", f"--warm-up={round(warm_up_s)}s"]
     arguments += [f"--ignore={signal}" for signal in ignored]
