@@ -84,7 +84,7 @@ class PrometheusSource:
             instances = tuple(filter(known.describes_callee, instances))
         if question.version_label:
             options = [(question.version_label,)]
-        details = (*_PLACES, *known.ROUTE_LABELS, *known.STATUS_LABELS)
+        details: tuple[str, ...] = (*_PLACES, *known.ROUTE_LABELS, *known.STATUS_LABELS)
         if of_caller or known.is_of_proxy(query.metric):
             details += known.DESTINATION_LABELS
         groups = {tuple(labels.get(name) for name in (*details, *instances)) for labels in series}
