@@ -275,7 +275,7 @@ JUDGED = {
         "another field": ({f"{ANALYSIS} args 0": read_field("service", "metadata.name")}, None),
         "registry with a port": ({f"{SERVER} image": "registry.example.com:5000/billing:1.0.0"}, None),
         "a small service": ({f"{ANALYSIS} args": [*ARGUMENTS, {"name": "pass-on-timeout", "value": "true"}]}, None),
-        "an unknown signal": ({f"{ANALYSIS} args": [*ARGUMENTS, {"name": "ignore", "value": "5xx"}]}, "is refused"),
+        "an unknown signal": ({f"{ANALYSIS} args": [*ARGUMENTS, {"name": "ignore", "value": "2xx"}]}, "is refused"),
         "no analysis": ({f"{CANARY} steps": []}, "no Rollout in apps/billing uses `sightline-canary`"),
         "no cluster scope": ({f"{ANALYSIS} templates 0 clusterScope": None}, "is no AnalysisTemplate of the folder"),
         "no arguments": ({f"{ANALYSIS} args": None}, "lacks `service` and `version`"),
