@@ -39,6 +39,16 @@ class SentEnv:
         """Say which values remain possible."""
         return f"the project has several environments: {', '.join(self.possible)}"
 
+    def require_one(self, option: str) -> None:
+        """Refuse an ambiguous environment. `option` is what the user writes before its name.
+
+        Raises:
+            SightlineError: several values remain possible.
+        """
+        if self.possible:
+            fix = "choose one: " + " or ".join(f"{option}{value}" for value in self.possible)
+            raise SightlineError(self.describe_doubt(), why="monitors filter results by their `env` tag", help=fix)
+
     def is_among(self, tags: Iterable[ProjectTag]) -> bool:
         """Whether one of the tags has this value, as Datadog stores both."""
         return normalize_tag_value(self.value) in list_values(tags)

@@ -42,7 +42,7 @@ def _judge_histogram(indicator: Indicator, rollout: Rollout, question: Question,
     summed = replace(indicator, bad=indicator.seconds, total=indicator.timed)
     events = read_events(summed, question, before if rollout.alone_from else min(rollout.start, now), now).events
     if not add_between([list_versions(events).get(rollout.version, {})], 0, now).total:
-        raise UnsplittableError("it is missing, or has no request of the new version")
+        raise UnsplittableError("it does not exist or has no data for the new version")
     if reason := durations.find_longer_mean(events, rollout):
         return Signal(DURATION, Verdict.TOO_LITTLE_DATA, reason)
     # The mean hides a few requests that stall, unless they take very long.

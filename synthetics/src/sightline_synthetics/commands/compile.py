@@ -47,7 +47,7 @@ def _read_variables(_context: click.Context, _option: click.Parameter, values: t
     multiple=True,
     metavar="ID",
     callback=options.require_match(_LOCATION, "use a location of Datadog, such as aws:eu-central-1 or pl:NAME"),
-    help="Where Datadog runs the tests; repeatable. Default: as in a test's earlier file, else aws:us-east-2.",
+    help="Where Datadog runs the tests; repeatable. Default: the existing test's locations, or aws:us-east-2.",
 )
 @click.option(
     "--global-variable",
@@ -55,7 +55,7 @@ def _read_variables(_context: click.Context, _option: click.Parameter, values: t
     multiple=True,
     metavar="NAME=ID",
     callback=_read_variables,
-    help="The ID of the global variable for a secret; repeatable. Default: as in a test's earlier file.",
+    help="The ID of the global variable for a secret; repeatable. Default: the ID in the existing test file.",
 )
 @click.option("--strict", is_flag=True, help="Write only tests whose steps are all exact.")
 @options.json_option

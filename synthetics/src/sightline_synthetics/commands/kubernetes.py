@@ -169,9 +169,7 @@ def _choose_env(variables: Mapping[str, str], directory: Path, location: str, co
     if tags.project is None:
         return {}
     chosen = tags.choose("", variables)
-    if chosen.possible:
-        fix = "choose one: " + " or ".join(f"--env {ENV_VARIABLE}={value}" for value in chosen.possible)
-        raise SightlineError(chosen.describe_doubt(), why="monitors see only the runs of their environment", help=fix)
+    chosen.require_one(f"--env {ENV_VARIABLE}=")
     tags.announce(chosen, console, f"--env {ENV_VARIABLE}=NAME")
     if read_env_variables(variables) or chosen.value in {"", DEFAULT_ENV}:
         return {}

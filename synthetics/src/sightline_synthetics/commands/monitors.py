@@ -132,7 +132,5 @@ def _choose_env(given: str | None, directory: Path | None, console: Console) -> 
         if chosen.value not in {stored, given}:
             console.warn(f"the monitors read env:{stored}, but a runner with `--env {given}` sends another tag")
         return stored
-    if chosen.possible:
-        fix = "choose one: " + " or ".join(f"--env {value}" for value in chosen.possible)
-        raise SightlineError(chosen.describe_doubt(), why="monitors see only the runs of their environment", help=fix)
+    chosen.require_one("--env ")
     return normalize_env(chosen.value or DEFAULT_ENV)

@@ -43,7 +43,8 @@ class OwnHeaders:
         """
         for name, value in headers.items():
             if not isinstance(value, str) or re.search(r"[\r\n\0]", value) or not _NAME.fullmatch(name):
-                raise SightlineError(f"invalid header {name!r}", help="use a name without spaces, and one line of text")
+                fix = "the name must not contain spaces, and the value must be a string without line breaks"
+                raise SightlineError(f"invalid header {name!r}", help=fix)
         self.marked[_mark(holder)] = (holder.context if isinstance(holder, Page) else holder, lower_names(headers))
         return {MARK: _mark(holder)}
 

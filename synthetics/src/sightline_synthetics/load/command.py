@@ -104,7 +104,7 @@ def load() -> None:
     default=DEFAULT_MAX_FAIL_RATIO,
     show_default=True,
     type=FiniteRange(0, 1),
-    help="Maximum share of failed requests, 0 to 1. No endpoint may clearly exceed it.",
+    help="Maximum share of failed requests, 0 to 1. Also checked for each endpoint.",
 )
 @click.option(
     "--max-p95",
@@ -113,7 +113,7 @@ def load() -> None:
     show_default=True,
     type=FiniteRange(0),
     metavar="MS",
-    help="Maximum 95th percentile of response times. No endpoint may clearly exceed it.",
+    help="Maximum 95th percentile of response times. Also checked for each endpoint.",
 )
 @click.option(
     "--max-missed-ratio",
@@ -168,7 +168,7 @@ def load() -> None:
     "--as",
     "traffic",
     type=click.Choice(["customer", "load", "synthetic"]),
-    help="Traffic type in the metrics. Default: load if SIGHTLINE_TRAFFIC_KEY is set, which all but customer need.",
+    help="Traffic type. load and synthetic require SIGHTLINE_TRAFFIC_KEY. Default: load if that is set.",
 )
 @click.option("--report", type=launcher.REPORT_FOLDER, metavar="DIR", help="Write HTML, JSON and CSV reports.")
 @click.option("--json", "report_json", is_flag=True, help="Print JSON.")

@@ -217,7 +217,7 @@ def _check_setup(run: Run) -> list[str]:
     check = limit.apply("with those of the tasks", together)
     if not setup.failures or check is None or not check.reason:
         dead = check_endpoints(limit, run.tally.left_out[SETUP].endpoints, run.settings.limits)
-        return [f"in {SETUP}, {each.reason}" for each in dead]
+        return [f"in {SETUP}, {failure.reason}" for failure in dead]
     return [f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed; {check.reason}"]
 
 
