@@ -105,7 +105,7 @@ def test_a_local_question_gets_the_same_changes_within_its_range(backend, monkey
             alert_groups.Investigator(backend.backend).investigate(question)
         return stopped.value.args[0]
 
-    monkeypatch.setattr(alert_groups, "compare_stored", stop)
+    monkeypatch.setattr(alert_groups, "read_stored", stop)
     assert [change for change in ask(Question(end=(AT + 60) * 1000)) if change.env != "qa"] == EXPECTED
     assert ask(Question(end=(AT - 60) * 1000)) == ()
 

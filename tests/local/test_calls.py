@@ -8,7 +8,7 @@ import pytest
 
 from sightline_investigation.spans.calls import STATEMENT
 from sightline_investigation.spans.duckdb_tables import Database, open_scratch
-from sightline_investigation.spans.sample import load_sample
+from sightline_investigation.spans.sample import leave_out, load_sample
 from sightline_local import reads
 from tests.local.kit import NOW
 from tests.local.test_reads import write
@@ -51,6 +51,7 @@ def write_requests(store, requests):
 def query_sample(store, sql):
     with closing(store.cursor()) as cursor, open_scratch("200MB") as scratch:
         cursor.execute("CREATE TEMP VIEW input_spans AS SELECT *, false AS reference FROM spans")
+        leave_out(Database(cursor), ())
         load_sample(Database(cursor, {"env": "", "since": 0, "start": 0, "end": NOW * 10**9}), Database(scratch))
         return scratch.execute(sql).fetchall()
 

@@ -9,7 +9,7 @@ from sightline_investigation.metrics.series import Metrics, Peer, Series, Split
 from sightline_investigation.model import Question, Window
 
 STEP, SIZE = 30_000, 20
-SPLIT = Split(slice(0, 10), slice(10, 20))
+SPLIT = Split(np.arange(10), slice(10, 20))
 KINDS = {"db": "database", "cache": "cache", "api.example": "external"}
 KEYS = {"resource": "resource_name", "status": "http.status_code"}
 

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import numpy as np
 import pytest
 
 from sightline_investigation.metrics.causes import complete_cause
@@ -190,7 +191,7 @@ def test_the_tag_that_sets_bad_requests_apart(signal, first, second, expected):
 def test_which_version_is_new(first, last, is_new):
     flat = {"failing": [0] * 50, "ms": [0] * 50}
     version = serves("web", hits=[100 * (first <= number < last) for number in range(50)], version="2", **flat)
-    split = SPLIT._replace(before=slice(0, 40), after=slice(40, 50))
+    split = SPLIT._replace(before=np.arange(40), after=slice(40, 50))
     found = find_releases(system(serves("web", hits=[100] * 50, **flat), version), split)
     assert [release.at for release in found] == [first * STEP] * is_new
 

@@ -1,5 +1,6 @@
 """From which size on a rise counts, what the usual level is, and which host or version stands out."""
 
+import numpy as np
 import pytest
 
 from sightline_investigation.metrics.series import Split
@@ -61,7 +62,7 @@ def test_the_usual_level_leaves_out_incidents_in_the_baseline(measure, levels, u
 @table("points, is_noise", {"twelve points": (12, False), "eleven are too few to tell": (11, True)})
 def test_a_steady_climb_is_no_noise(points, is_noise):
     series = serves("web", hits=MANY, ms=list(range(100, 300, 10)))
-    assert (compare(series, "latency", Split(slice(0, points), slice(15, 20))).noise > 1) is is_noise
+    assert (compare(series, "latency", Split(np.arange(points), slice(15, 20))).noise > 1) is is_noise
 
 
 @table("after, credibility", {"a fall": (0, 0), "one deviation": (12, 0), "two": (14, 0), "four": (18, 0.75)})

@@ -1,12 +1,14 @@
-"""Says what to look at or undo first."""
+"""Says what to look at or undo first, or that the fault has ended."""
 
 import re
 from collections.abc import Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_investigation.error_texts import ABORTED, TIMED_OUT, UNREACHABLE
-from sightline_investigation.output.changes import name_subject
+from sightline_core.outputs.markdown import flat
+from sightline_investigation.error_texts import ABORTED, CONNECTION_LIMIT, DISK_FULL, LOCKED, TIMED_OUT, UNREACHABLE
+from sightline_investigation.output.changes import describe_replacement, name_subject
+from sightline_investigation.output.phrases import format_time
 
 if TYPE_CHECKING:
     from sightline_investigation.model import Cause, ChangeEvent, Kind, Signal
@@ -25,8 +27,14 @@ _BY_KIND: dict[Kind, str] = {
     "external": "Check the status of {}, and your credentials and limits there.",
     "cache": "Check whether {} has restarted or evicts keys.",
     "queue": "Check whether the broker {} is up and has room.",
-    "database": "Check the locks, load, query plans and recent changes of {}, and the network to it.",
+    "database": "Look for locks in {}, and check its load, query plans and recent changes, and the network to it.",
 }
+_BY_ERROR = {
+    DISK_FULL: "Free or add disk space for {}, and find out what has filled it.",
+    CONNECTION_LIMIT: "Find out which clients hold the connections of {}, and close idle ones or raise the limit.",
+}
+_TITLES_BY_ERROR = {DISK_FULL: "The disk of {} is full", CONNECTION_LIMIT: "{} has reached its limit of connections"}
+_MAX_STATEMENT_LENGTH = 200
 _SLOW_CACHE = "Check the load and the slow commands of {}, and the network to it."
 _BY_SIGNAL: dict[Signal, str] = {
     "no_answer": "Check whether {} is running and can be reached.",
@@ -40,32 +48,79 @@ _BY_SIGNAL: dict[Signal, str] = {
 def add_action(cause: Cause, changes: Collection[ChangeEvent] = ()) -> Cause:
     """Return a cause with its `action`: to undo its trigger, else what follows from its kind, error, client and tags.
 
-    A version whose release is among the other `changes` was found not to be the trigger, so its tag is dropped.
-    Call it again when the cause has got its example.
+    A version whose release is among the other `changes` was found not to be the trigger, and one that such a release
+    has replaced is gone, so their tags are dropped. Call it again when the cause has got its example or its end.
     """
-    cleared = {("version", change.value, change.service) for change in changes if change != cause.trigger}
+    releases = [change for change in changes if change.kind == "release"]
+    cleared = {("version", value, row.service) for row in releases for value in (row.value, row.previous)}
+    if cause.trigger:
+        cleared.discard(("version", cause.trigger.value, cause.trigger.service))
     cause = replace(cause, tags=tuple(tag for tag in cause.tags if (tag.key, tag.value, tag.service) not in cleared))
-    if cause.trigger and cause.trigger.kind == "traffic":
-        entry = cause.trigger.service
-        cause = replace(cause, title=f"More traffic at {entry} overloads {_name_bottleneck(cause, entry)}")
-        action = f"Add capacity to {cause.service}, or limit the traffic of {entry}."
-    elif cause.trigger:
-        action = _undo(cause.trigger)
-    elif cause.client:
-        action = f"Look at what {cause.client} runs on {cause.service}, and stop it if it can wait."
-    elif cause.kind in {"database", "cache"} and _is_unreachable(cause):
-        # Every statement fails alike.
-        cause = replace(cause, statement="")
-        action = f"Check whether {cause.service} is up, and accepts the connections of its clients."
-    elif cause.kind in {"database", "cache"}:
-        action = _choose_for_store(cause)
-    elif cause.kind != "service":
-        action = _BY_KIND[cause.kind].format(cause.service)
-    else:
-        action = _choose_for_service(cause)
+    cause = replace(cause, title=_choose_title(cause))
+    if cause.kind in {"database", "cache"} and (_is_unreachable(cause) or _find_pattern(cause) == CONNECTION_LIMIT):
+        cause = replace(cause, statement="")  # every statement fails alike
+    action = _describe_end(cause) or _choose_action(cause)
     if cause.confidence == "possible" and action.startswith(_DISRUPTIVE):
         action = f"If the evidence convinces you, {action[0].lower()}{action[1:]}"
     return replace(cause, action=action)
+
+
+def _choose_title(cause: Cause) -> str:
+    if cause.trigger and cause.trigger.kind == "traffic":
+        entry = cause.trigger.service
+        return f"More traffic at {entry} overloads {_name_bottleneck(cause, entry)}"
+    # A service may only pass on what its store has said.
+    if cause.kind in {"database", "cache", "queue"} and (pattern := _find_pattern(cause)):
+        return _TITLES_BY_ERROR[pattern].format(_name(cause))
+    return cause.title
+
+
+def _choose_action(cause: Cause) -> str:
+    name = _name(cause)
+    if cause.trigger and cause.trigger.kind == "traffic":
+        return f"Add capacity to {name}, or limit the traffic of {cause.trigger.service}."
+    if cause.trigger:
+        return _undo(cause.trigger)
+    if pattern := _find_pattern(cause):
+        return _BY_ERROR[pattern].format(name if cause.kind != "service" else f"{name} or what it uses")
+    if cause.client:
+        return f"Look at what {cause.client} runs on {name}, and stop it if it can wait."
+    if cause.kind in {"database", "cache"}:
+        return _choose_for_store(cause)
+    return _choose_for_service(cause) if cause.kind == "service" else _BY_KIND[cause.kind].format(name)
+
+
+def _describe_end(cause: Cause) -> str | None:
+    """Return what to say instead of an action, if the fault has ended or its trigger is no longer in effect."""
+    trigger = cause.trigger
+    undone = f"{describe_replacement(trigger)}." if trigger and trigger.replaced_at is not None else None
+    fault = _name_fault(cause)
+    if cause.ended_at is None:
+        return undone and f"{undone} Check whether the {fault} ended with that; if not, read the example trace."
+    ended = f"The {fault} ended at {format_time(cause.ended_at, beside=cause.ended_at)} UTC."
+    if undone:
+        return f"{ended} {undone} Nothing is left to undo."
+    if trigger and trigger.kind not in {"traffic", "restart"}:
+        return f"{ended} Check whether {name_subject(trigger)} is still in effect, and can do that again."
+    return f"{ended} Find out what happened to {_name(cause)}, so that it does not happen again."
+
+
+def _name_fault(cause: Cause) -> str:
+    if cause.measure is None:
+        return "fault"
+    return "failures" if cause.measure == "errors" else "slowness"
+
+
+def _name(cause: Cause) -> str:
+    return cause.store or cause.service
+
+
+def _find_pattern(cause: Cause) -> str | None:
+    """Return the one of `_BY_ERROR` that the error has. Some frameworks only log it."""
+    error = _get_error(cause)
+    if not error and cause.log and cause.measure == "errors":
+        error = cause.log.message
+    return next((pattern for pattern in _BY_ERROR if re.search(pattern, error)), None)
 
 
 def has_healthy_instance(instances: Collection[tuple[float, float]]) -> bool:
@@ -86,19 +141,27 @@ def _is_unreachable(cause: Cause) -> bool:
 
 
 def _choose_for_store(cause: Cause) -> str:
-    name = cause.service
+    name = _name(cause)
     signal = cause.changes[0].signal
-    if re.search(TIMED_OUT, _get_error(cause)) or re.search(ABORTED, _get_error(cause)):
-        return f"Check whether {name} is blocked, overloaded or cut off: its clients give up waiting."
-    if signal == "errors":
+    error = _get_error(cause)
+    statement = flat(cause.statement, _MAX_STATEMENT_LENGTH)
+    waited = f" This statement waited: {statement}" if statement else ""
+    if _is_unreachable(cause):
+        return f"Check whether {name} is up, and accepts the connections of its clients."
+    if re.search(LOCKED, error):
+        return f"Find the transaction that holds the lock in {name}, and end it if it is stuck.{waited}"
+    gives_up = re.search(TIMED_OUT, error) or re.search(ABORTED, error)
+    if signal == "errors" and not gives_up:
         return f"Read the error with which {name} answers, and check its state, permissions and recent changes."
-    if cause.kind == "cache" and signal != "calls":
-        return _SLOW_CACHE.format(name)
-    return _BY_KIND[cause.kind].format(name)
+    if cause.kind == "database":
+        return _BY_KIND["database"].format(name) + waited
+    if gives_up:
+        return f"Check whether {name} is blocked, overloaded or cut off: its clients give up waiting."
+    return (_BY_KIND["cache"] if signal == "calls" else _SLOW_CACHE).format(name)
 
 
 def _name_bottleneck(cause: Cause, entry: str) -> str:
-    return "it" if cause.service == entry else cause.service
+    return "it" if cause.service == entry else _name(cause)
 
 
 def _undo(trigger: ChangeEvent) -> str:
@@ -125,5 +188,7 @@ def _choose_for_service(cause: Cause) -> str:
         return f"Take {instance} out of service; {name} has other instances that are healthy."
     if signal == "no_answer" and re.search(TIMED_OUT, _get_error(cause)):
         return f"Check whether {name} is running, or is stuck, overloaded or cut off: calls to it time out."
+    if cause.statement:
+        return f"Make {name} read the rows of that query at once, or find out why it needs so many more."
     default = "Read the example trace and the logs of {}."
     return _BY_SIGNAL.get(signal, default).format(name)

@@ -5,7 +5,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Literal, Protocol
 
-from sightline_investigation.model import Event, Question, Report
+from sightline_core.lookup_indexes import group_by
+from sightline_investigation.episode_choice import list_candidates
+from sightline_investigation.history import History
+from sightline_investigation.model import Episode, Event, Question, Report
 
 _MAX_EVENTS = 20
 _ONSET_ERROR_MS = 60_000
@@ -91,6 +94,18 @@ def ask_about(alerts: Sequence[Alert], env: str) -> Question:
 def list_kpis(symptoms: Iterable[Symptom]) -> tuple[str, ...]:
     """Return the KPIs of all symptoms, each once."""
     return tuple(dict.fromkeys(kpi for symptom in symptoms for kpi in symptom.kpis))
+
+
+def group_by_episode[A: Alert](
+    alerts: Sequence[A], env: str, history: History, *, still_fire: bool
+) -> list[tuple[list[A], list[Episode]]]:
+    """Return the alerts that are about one episode, each group with the episodes to try; the newest episode first."""
+
+    def list_episodes(alert: A) -> list[Episode]:
+        return list_candidates(history, replace(ask_about([alert], env), still_fires=still_fire))
+
+    groups = group_by(alerts, lambda alert: next((episode.start for episode in list_episodes(alert)), 0))
+    return [(groups[start], list_episodes(groups[start][0])) for start in sorted(groups, reverse=True)]
 
 
 def group_by_cause[A: Alert](

@@ -4,28 +4,30 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from sightline_datadog.names import normalize_service, normalize_tag_value
+from sightline_investigation.history import Periods
 from sightline_investigation.model import Cause, ChangeEvent, Event, Question, Window
 from sightline_investigation.output.changes import describe_change_event
-from sightline_investigation.triggers import REPORT_DELAY_MS
+from sightline_investigation.triggers import REPORT_DELAY_MS, can_still_act
 
 LOOK_BACK_MS = 900_000
 """Changes are listed from this long before the window: a rollout takes minutes to reach most requests."""
 REPORTS = ("deployments", "change events")
 """What a source that has reports was asked for."""
 _MAX_NEARBY = 20
+_MIN_REPEAT_MS = 20_000
+_REPAIR_MS = 60_000  # between a repair and the last bad request
 
 
 def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, window: Window) -> list[ChangeEvent]:
     """Return the changes in and shortly before a window, by time. One that was both reported and `seen` is one.
 
     The `finished_at` of a seen release is the last request of the earlier version, even if that is before its `at`.
+    A report from after the window only shows that an earlier change has been replaced.
     """
     reported = [
         change
         for change in question.reported_changes or ()
-        if change.env in {env, ""}
-        and change.at < window.end + REPORT_DELAY_MS
-        and change.ended_at >= window.start - LOOK_BACK_MS
+        if change.env in {env, ""} and change.ended_at >= window.start - LOOK_BACK_MS
     ]
     changes = []
     shown = sorted(seen, key=lambda change: change.at)
@@ -42,7 +44,47 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
         else:
             reported.remove(report)
             changes.append(_merge(change, report))
-    return sorted([*changes, *reported], key=lambda change: (change.at, change.service, change.name))
+    ordered = sorted([*changes, *reported], key=lambda change: (change.at, change.service, change.name))
+    listed = (change for change in ordered if change.at < window.end + REPORT_DELAY_MS)
+    return [_mark_replaced(change, reported) for change in listed]
+
+
+def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[ChangeEvent]:
+    """Return the changes that can have set off the fault of a window. An earlier fault's trigger and repair cannot."""
+    suspects = [change for change in changes if change.at < periods.window.end + REPORT_DELAY_MS]
+    if not periods.left_out:
+        return suspects
+    # A fault began after the last healthy time, unless that is because it began before the window.
+    earliest = min([periods.left_out[-1].end, *(episode.earliest for episode in periods.episodes)])
+    return [
+        change
+        for change in suspects
+        if change.kind == "traffic" or (can_still_act(change, earliest) and not _is_repair(change, changes, periods))
+    ]
+
+
+def _is_repair(change: ChangeEvent, changes: Iterable[ChangeEvent], periods: Periods) -> bool:
+    """Return whether a change undid an earlier one, and an episode ended with it."""
+    earlier = (other for other in changes if other.subject == change.subject and other.at < change.at)
+    undoes = any(other.previous == change.value for other in earlier)
+    return undoes and any(abs(end - change.at) <= _REPAIR_MS for end in periods.recoveries if end <= periods.window.end)
+
+
+def _mark_replaced(change: ChangeEvent, reported: Iterable[ChangeEvent]) -> ChangeEvent:
+    """Return a change with the next one of the same thing. A report is earlier than the telemetry that shows it."""
+    if change.replaced_at is not None or change.kind == "traffic":
+        return change
+    later = [
+        other
+        for other in reported
+        if other.subject == change.subject
+        and other.at > change.at
+        and (not change.value or normalize_tag_value(other.value) != normalize_tag_value(change.value))
+    ]
+    # A pipeline may report a change twice, at its start and at its end, and some reports have no value.
+    later = [other for other in later if (change.value and other.value) or other.at > change.at + _MIN_REPEAT_MS]
+    following = min(later, key=lambda other: other.at, default=None)
+    return replace(change, replaced_at=following.at, replaced_by=following.value) if following else change
 
 
 def list_changed(changes: Iterable[ChangeEvent]) -> set[str]:
@@ -63,7 +105,10 @@ def list_nearby(changes: Iterable[ChangeEvent], causes: Sequence[Cause], start: 
 
 def list_events(changes: Iterable[ChangeEvent]) -> list[Event]:
     """Return changes as entries of a timeline."""
-    return [Event(change.at, "deployment", describe_change_event(change), change.service) for change in changes]
+    return [
+        Event(row.at, "deployment" if row.kind == "release" else "change", describe_change_event(row), row.service)
+        for row in changes
+    ]
 
 
 def list_searched(question: Question, in_telemetry: Sequence[str]) -> tuple[str, ...]:

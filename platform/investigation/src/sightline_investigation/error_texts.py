@@ -1,5 +1,9 @@
 """Patterns for the errors of calls, as common drivers and clients word them. They suit both Python and DuckDB."""
 
+import re
+
+VALUES = r"\w*\d\w*"
+"""IDs, ports and durations, which make no other error."""
 UNREACHABLE = (
     "(?i)refused|connection reset|no such host|(not|to) resolve|ENOTFOUND|unreachable|no route to host|broken pipe"
     "|(not|to|n't) connect|bad connection|connection (is |was )?closed|closed the connection|terminating connection"
@@ -15,3 +19,15 @@ REJECTED = (
     "|already.?exists|invalid.?(argument|input)|unauthenticated|code = permission|precondition"
 )
 """The callee works, and says that the request was wrong."""
+DISK_FULL = "(?i)no space left|ENOSPC|disk ?(is )?full|disk quota|could not extend file|table \\S+ is full|out of disk"
+CONNECTION_LIMIT = (
+    "(?i)too ?many ?(connections|clients)|connection slots|max(imum)? number of (clients|connections|sessions)"
+    "|max_(user_connections|client_conn)|connection limit"
+)
+"""The server's limit. A client's pool has other words."""
+LOCKED = "(?i)\\b(dead)?lock(s|ed)?\\b|\\b(dead)?lock_?(not|timeout|wait|detected)"
+
+
+def strip_values(error: str) -> str:
+    """Return what equal errors have in common."""
+    return re.sub(VALUES, "", error)

@@ -18,6 +18,7 @@ _BUCKET_S = 10  # in which KPIs are sent
 _MAX_POINTS = 1000  # Datadog keeps to a rollup up to 1,500: https://docs.datadoghq.com/dashboards/functions/rollup/
 _MIN_BASELINE_POINTS = 6  # fewer do not show how much a KPI varies
 _MIN_STRETCHES = 10  # of the baseline, from which that variation is estimated
+_MAX_UNEXPLAINED = 0.5
 _MIN_DEVIATIONS = 4  # so that at least 16 events must be missing
 
 Points = Mapping[int, float]
@@ -44,9 +45,11 @@ def add_losses(report: Report, kpis: Sequence[str], source: KpiSource, complete_
     """
     if report.baseline is None:
         return add_unread(report, kpis, "there is no baseline")
+    if _has_other_failures(report):
+        return add_unread(report, kpis, "requests also failed for another reason, so a loss is not this cause's")
     window = Window(report.window.start, min(report.window.end, complete_until))
     try:
-        found = list(_compare_all(kpis[:MAX_KPIS], report.env, report.baseline, window, source))
+        found = list(_compare_all(kpis[:MAX_KPIS], report, report.baseline, window, source))
     except Exception as error:  # noqa: BLE001 - the answer matters more than its KPIs
         reason = error.message if isinstance(error, SightlineError) else repr(error)
         return add_unread(report, kpis, f"not read: {reason}")
@@ -54,6 +57,18 @@ def add_losses(report: Report, kpis: Sequence[str], source: KpiSource, complete_
     gaps = [row for row in found if isinstance(row, Gap)]
     report = replace(report, losses=losses, missing=(*report.missing, *gaps))
     return add_unread(report, kpis[MAX_KPIS:], f"only the first {MAX_KPIS} KPIs are read")
+
+
+def _has_other_failures(report: Report) -> bool:
+    """Return whether the first cause only slows requests down, while others fail."""
+    if not report.causes or report.causes[0].measure != "latency":
+        return False
+    is_explained = any(row.measure == "errors" and row.unexplained <= _MAX_UNEXPLAINED for row in report.symptoms)
+    if is_explained and all(cause.measure != "errors" for cause in report.causes):
+        return False
+    window = report.window
+    during = (row for row in report.episodes if row.start < window.end and row.end > window.start)
+    return any("errors" in episode.kinds for episode in during)
 
 
 def add_unread(report: Report, kpis: Sequence[str], reason: str) -> Report:
@@ -69,7 +84,7 @@ def describe_loss(loss: Loss) -> str:
 
 
 def _compare_all(
-    kpis: Sequence[str], env: str, baseline: Window, window: Window, source: KpiSource
+    kpis: Sequence[str], report: Report, baseline: Window, window: Window, source: KpiSource
 ) -> Iterator[Loss | Gap]:
     step = _BUCKET_S * math.ceil(Window(baseline.start, window.end).seconds / _BUCKET_S / _MAX_POINTS)
     before = _list_whole_steps(baseline, max(step, _BUCKET_S))
@@ -83,11 +98,20 @@ def _compare_all(
         elif (kind := source.read_type(parsed[0])) not in {"count", "rate"}:
             yield _build_gap(kpi, f"it is a {kind}, not a count" if kind else "no count with this name was found")
         else:
-            queries[kpi] = build_query(*parsed, env)
+            queries[kpi] = build_query(*parsed, report.env)
     if queries:
         rolled_up = [roll_up(query, before.step) for query in queries.values()]
         for kpi, points in zip(queries, source.read_points(rolled_up, before.start, after.stop), strict=True):
-            yield from _compare(kpi, queries[kpi], points, before, after)
+            yield from _compare(kpi, queries[kpi], points, _list_healthy(before, report.left_out), after)
+
+
+def _list_healthy(seconds: range, left_out: Sequence[Window]) -> list[int]:
+    """Return the steps that reach into nothing that is left out."""
+    return [
+        second
+        for second in seconds
+        if not any(part.start < (second + seconds.step) * 1000 and second * 1000 < part.end for part in left_out)
+    ]
 
 
 def _list_whole_steps(window: Window, step: int) -> range:
@@ -106,10 +130,10 @@ def build_query(metric: str, where: Mapping[str, str], env: str) -> str:
     return f"sum:{metric}{{{','.join(tags)}}}.as_count()"
 
 
-def _compare(kpi: str, query: str, points: Points, before: range, after: range) -> Iterator[Loss | Gap]:
+def _compare(kpi: str, query: str, points: Points, before: Sequence[int], after: range) -> Iterator[Loss | Gap]:
     """Yield a loss, or why there is none. A count has no points while nothing happens, so a missing one is 0."""
     # A KPI may be younger than the baseline, and its first point then covers only a part of a step.
-    first = min((second for second in before if points.get(second)), default=before.stop)
+    first = min((second for second in before if points.get(second)), default=after.start)
     usual = [points.get(second, 0.0) for second in before if second > first]
     if len(usual) < _MIN_BASELINE_POINTS or sum(usual) <= 0:
         yield _build_gap(kpi, f"the baseline has too little data of {query}")

@@ -15,6 +15,7 @@ Unit = Literal["ratio", "ms", "per_second", "per_request", "cores", "bytes"]
 Measure = Literal["errors", "latency"]
 Kind = Literal["service", "database", "cache", "queue", "external", "node", "zone", "tenant"]
 Verdict = Literal["cause", "unchanged", "unknown"]
+DegradationKind = Literal["errors", "refusals", "latency", "silence"]
 ChangeKind = Literal["release", "flag", "configuration", "kubernetes", "traffic", "restart"]
 
 MAX_TIME_MS = time_options.MAX_TIME_MS
@@ -36,13 +37,49 @@ class Window:
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """An entry of the timeline. Only the watcher has `cause`: when it named one."""
+    """An entry of the timeline. A `deployment` is a release. Only the watcher has `cause`: when it named one."""
 
     at: int
-    kind: Literal["alert", "deployment", "onset", "error", "cause"]
+    kind: Literal["alert", "deployment", "change", "onset", "error", "recovery", "cause"]
     text: str
     service: str = ""
     env: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Degradation:
+    """A time in which a route was clearly worse than usual. `refusals` are statuses 4xx.
+
+    Attributes:
+        route: empty for the whole service.
+        earliest: the end of the last interval before `start` that had requests.
+        end: that of its last bad interval.
+        has_ended: healthy requests have followed.
+    """
+
+    service: str
+    route: str
+    kind: DegradationKind
+    earliest: int
+    start: int
+    end: int
+    has_ended: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Episode:
+    """The `degradations` that began together. Its other fields mean the same as theirs."""
+
+    earliest: int
+    start: int
+    end: int
+    has_ended: bool
+    degradations: tuple[Degradation, ...]
+
+    @property
+    def kinds(self) -> set[DegradationKind]:
+        """Its symptoms."""
+        return {row.kind for row in self.degradations}
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +96,8 @@ class ChangeEvent:
         link: to its commit, pipeline or page. It is an HTTP URL from outside, or empty.
         finished_at: when a rollout ended.
         seen: telemetry shows it, so its time is exact.
+        replaced_at: when its value went out of use, or the same thing was changed again.
+        replaced_by: the value that followed, if it is known.
     """
 
     kind: ChangeKind
@@ -73,6 +112,13 @@ class ChangeEvent:
     env: str = ""
     finished_at: int | None = None
     seen: bool = False
+    replaced_at: int | None = None
+    replaced_by: str = ""
+
+    @property
+    def subject(self) -> tuple[ChangeKind, str, str]:
+        """What was changed."""
+        return self.kind, self.service, self.name
 
     @property
     def ended_at(self) -> int:
@@ -97,6 +143,7 @@ class Question:
         kpis: the business KPIs that the alerts name, as values of the tag `sightline_kpi`.
         reported_changes: what pipelines and other systems have reported to the source; None if it has no such reports.
         journeys: the journeys and probes whose failures the alerts are about.
+        still_fires: the alerts are about now. If the fault with which they began has ended, a later one is explained.
     """
 
     services: tuple[str, ...] = ()
@@ -111,6 +158,7 @@ class Question:
     kpis: tuple[str, ...] = ()
     reported_changes: tuple[ChangeEvent, ...] | None = None
     journeys: tuple[str, ...] = ()
+    still_fires: bool = True
 
     @property
     def is_alerting(self) -> bool:
@@ -226,9 +274,12 @@ class Cause:
         share: the part of the additional failures or time that arises here; `measure` says of which. It is None if
             no symptom rose, or none could be divided.
         action: what to look at or undo first.
-        statement: of a database or cache, the one that fails or waits most.
+        statement: of a database or cache, the one that fails or waits most; of a service, the one that it repeats.
         client: of a database or cache, the heaviest client that is new or has multiplied its calls.
         trigger: the change that set it off.
+        store: the kind and name of a database, cache or queue, if they are known.
+        ended_at: when its requests were healthy again.
+        began_earlier: it is the cause of an earlier episode, which still lasts.
     """
 
     service: str
@@ -249,6 +300,9 @@ class Cause:
     statement: str = ""
     client: str = ""
     trigger: ChangeEvent | None = None
+    store: str = ""
+    ended_at: int | None = None
+    began_earlier: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -260,6 +314,7 @@ class Symptom:
         before: None without a baseline.
         unexplained: the part of the rise that none of the named causes accounts for.
         estimated: the shares come from metrics, which do not say which call belongs to which request.
+        service: the one whose figures these are.
     """
 
     measure: Measure
@@ -269,6 +324,7 @@ class Symptom:
     unit: Unit
     unexplained: float = 1
     estimated: bool = False
+    service: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -335,6 +391,8 @@ class Report:
         nearby_changes: what was done shortly before or in the window, and is no cause's trigger.
         searched: where triggers were looked for, such as "deployments".
         failed_run: the newest of the journeys in question.
+        episodes: those from the baseline on.
+        left_out: the times before the window that were not healthy, and are no part of the baseline.
     """
 
     verdict: Verdict
@@ -354,6 +412,8 @@ class Report:
     searched: tuple[str, ...] = ()
     losses: tuple[Loss, ...] = ()
     failed_run: FailedRun | None = None
+    episodes: tuple[Episode, ...] = ()
+    left_out: tuple[Window, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,10 +1,21 @@
 """Ranks causes by their share of the symptom, and without one by their strength. All sources end here."""
 
 from collections import defaultdict, deque
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from sightline_investigation.model import Cause, Change, ChangeEvent, Gap, Measure, Question, Signal, Symptom, Verdict
+from sightline_investigation.model import (
+    Cause,
+    Change,
+    ChangeEvent,
+    Gap,
+    Measure,
+    Question,
+    Requests,
+    Signal,
+    Symptom,
+    Verdict,
+)
 
 MAX_CAUSES = 3
 MAX_CHANGES = 4
@@ -21,6 +32,10 @@ _MIN_SHARE_OF_BEST = 0.25
 """Without shares, a much weaker change is more often chance or an effect than a second cause."""
 _FAILURES = frozenset({"errors", "no_answer", "network"})
 """No release means to fail requests or to leave them waiting, so these are never just a release's changes."""
+_SLOWNESS = frozenset({"self_time", "latency", "network"})
+_MAX_SILENT = 0.25  # of the usual requests
+_MAX_STALLED = 0.5  # of the usual requests
+_MOSTLY_EARLIER = 0.75  # of a symptom: the rest is within the error of the division
 _TITLES: dict[Signal, str] = {
     "errors": "Errors in {}",
     "no_answer": "{} does not answer",
@@ -55,10 +70,17 @@ class Share:
 
 @dataclass(frozen=True, slots=True)
 class Division:
-    """The symptoms that rose, the most important first, and their parts."""
+    """The symptoms that rose, the most important first, and their parts.
+
+    Attributes:
+        is_silent: see `is_silent_without_stall`.
+        earlier: the causes of episodes that began earlier. What they explain is not ranked.
+    """
 
     symptoms: tuple[Symptom, ...] = ()
     shares: tuple[Share, ...] = ()
+    is_silent: bool = False
+    earlier: tuple[Cause, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,15 +115,23 @@ def rank(
     explained = {change for change in ordered if changed & set(change.suffers_from) - {change.service}}
     if not any(change.score >= MIN_SCORE for change in ordered if change not in explained) and not division.shares:
         explained = set()  # services that explain each other
-    own = [change for change in ordered if change not in explained]
-    shares = _cap(division.shares)
-    causes = _rank_by_share(own, division.symptoms, shares)
+    own = [change for change in ordered if change not in explained and not _is_earlier(change, division.earlier)]
+    division = _without_earlier(replace(division, shares=tuple(_cap(division.shares))))
+    shares = division.shares
+    causes = _rank_by_share(own, division.symptoms, shares, question)
     if not causes or not _is_mostly_explained(division.symptoms, shares):
         # A release is suspect only if something is wrong, and nothing else accounts for it.
         is_suspect = not causes and (division.symptoms or question.is_alerting)
         excused = () if is_suspect else released
         strongest = _rank_by_strength(c for c in own if c.service not in excused or c.signal in _FAILURES)
         causes = _merge(strongest, causes)
+    if question.symptom == "errors" and (division.is_silent or "errors" in _list_measures(division.symptoms)):
+        failing = {
+            share.change.service for share in shares if share.measure == "errors" and share.fraction >= MIN_SHARE
+        }
+        causes = [cause for cause in causes if cause.service in failing or not _is_only_slow(cause)]
+        if division.is_silent and not any(cause.measure == "latency" for cause in causes):
+            division = replace(division, symptoms=tuple(row for row in division.symptoms if row.measure != "latency"))
     named = {cause.service for cause in causes}
     paths = find_paths(calls, list_roots(calls))
     for number, cause in enumerate(causes):
@@ -120,6 +150,21 @@ def rank(
         tuple(symptoms),
         tuple(_vary(others, MAX_OTHER_CHANGES)),
     )
+
+
+def is_silent_without_stall(asked: Collection[str], requests: Mapping[str, tuple[Requests, Requests]]) -> bool:
+    """Return whether a service in question has lost its requests, and slowness has not produced that.
+
+    It has if a service is as busy as before with far fewer requests. Each has those of baseline and window.
+    """
+    is_silent = False
+    for service, (before, after) in requests.items():
+        if not before.count or after.per_second > _MAX_STALLED * before.per_second:
+            continue
+        if after.per_second * (after.latency_ms or 0) >= before.per_second * (before.latency_ms or 0) > 0:
+            return False
+        is_silent |= service in asked and after.per_second <= _MAX_SILENT * before.per_second
+    return is_silent
 
 
 def list_doubts(ranking: Ranking, question: Question) -> list[Gap]:
@@ -174,8 +219,43 @@ def _cap(shares: Sequence[Share]) -> list[Share]:
     return [replace(share, fraction=share.fraction / max(totals[share.measure], 1)) for share in shares]
 
 
-def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], shares: Sequence[Share]) -> list[Cause]:
-    measures = [symptom.measure for symptom in symptoms]
+def _list_measures(symptoms: Iterable[Symptom]) -> list[Measure]:
+    return [symptom.measure for symptom in symptoms]
+
+
+def _is_only_slow(cause: Cause) -> bool:
+    return all(change.signal in _SLOWNESS for change in cause.changes if change.score >= MIN_SCORE) and (
+        cause.measure == "latency" or cause.changes[0].signal in _SLOWNESS
+    )
+
+
+def _is_earlier(change: Change, earlier: Iterable[Cause], trigger: ChangeEvent | None = None) -> bool:
+    """Return whether an earlier cause has a change. One of other requests, with a trigger of its own, is new."""
+    known = [row for cause in earlier if cause.service == change.service for row in cause.changes]
+    return any(row.signal == change.signal and (trigger is None or row.text == change.text) for row in known)
+
+
+def _without_earlier(division: Division) -> Division:
+    """Return a division without the shares of the earlier causes, and without the symptoms that are theirs."""
+    inherited = [share for share in division.shares if _is_earlier(share.change, division.earlier, share.trigger)]
+    if not inherited:
+        return division
+    symptoms = [
+        symptom
+        for symptom in division.symptoms
+        if sum(share.fraction for share in inherited if share.measure == symptom.measure) < _MOSTLY_EARLIER
+    ]
+    shares = [
+        share for share in division.shares if share not in inherited and share.measure in _list_measures(symptoms)
+    ]
+    return replace(division, symptoms=tuple(symptoms), shares=tuple(shares))
+
+
+def _rank_by_share(
+    changes: Sequence[Change], symptoms: Sequence[Symptom], shares: Sequence[Share], question: Question
+) -> list[Cause]:
+    measures = _list_measures(symptoms)
+    leading = set()
     by_service = defaultdict(list)
     for share in sorted(shares, key=lambda s: (-s.fraction, s.change.service, s.change.text)):
         by_service[share.change.service].append(share)
@@ -185,6 +265,9 @@ def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], share
         measure = max(totals, key=totals.__getitem__)
         if totals[measure] < MIN_SHARE:
             continue
+        if measures[0] == question.symptom and totals[measures[0]] >= _LIKELY_SHARE:
+            measure = measures[0]
+            leading.add(service)
         weight = sum(totals.values()) / len(totals)
         main = [part for part in parts if part.measure == measure]
         listed = [part.change for part in [main[0], *parts] if part is main[0] or part.fraction >= MIN_SHARE]
@@ -199,8 +282,9 @@ def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], share
                 trigger=main[0].trigger or _find_surge(parts),
             )
         )
-    # Of equal causes, that of the first symptom comes first.
-    return sorted(causes, key=lambda cause: (-cause.score, cause.measure != measures[0], cause.service))[:MAX_CAUSES]
+    # What explains most of what the alert measures comes first, and of equal causes that of the first symptom.
+    causes.sort(key=lambda row: (row.service not in leading, -row.score, row.measure != measures[0], row.service))
+    return causes[:MAX_CAUSES]
 
 
 def _find_surge(shares: Iterable[Share]) -> ChangeEvent | None:

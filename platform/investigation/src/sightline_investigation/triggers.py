@@ -20,6 +20,8 @@ _SEEN_MARGINS_MS = (5_000, 15_000)
 """A fault may begin this long before and after a change whose time is exact: clocks differ, and caches expire."""
 _REPORTED_MARGINS_MS = (REPORT_DELAY_MS, 120_000)
 """The same for one that is only reported: a service polls for its flags and settings."""
+_RELEASE_MARGINS_MS = (REPORT_DELAY_MS, 45_000)
+"""The same for a reported release. It serves as soon as it has started, so a healthy time after it clears it."""
 _LONG_AGO = Window(-(2**62), -(2**62))
 
 
@@ -112,6 +114,12 @@ def choose_surge(changes: Iterable[ChangeEvent], onset: Window, upstream: Collec
     return next((change for change in surges if change.service in upstream), None)
 
 
+def can_still_act(change: ChangeEvent, at: int) -> bool:
+    """Return whether a change is recent enough to set off a fault that began at a time, and was still in effect."""
+    is_replaced = change.replaced_at is not None and change.replaced_at < at
+    return not is_replaced and at <= change.ended_at + _get_margins(change)[1]
+
+
 def coincides(change: ChangeEvent, onset: Window) -> bool:
     """Return whether a fault began within seconds of the start of a change. A vague onset fits too many."""
     before_ms, after_ms = _SEEN_MARGINS_MS
@@ -133,6 +141,8 @@ def _get_margins(change: ChangeEvent) -> tuple[int, int]:
         return _SEEN_MARGINS_MS
     if change.kind == "kubernetes":  # the cluster itself has noted the time
         return _SEEN_MARGINS_MS[0], _REPORTED_MARGINS_MS[1]
+    if change.kind == "release":
+        return _RELEASE_MARGINS_MS
     return _REPORTED_MARGINS_MS
 
 

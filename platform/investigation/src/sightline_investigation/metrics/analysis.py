@@ -3,22 +3,33 @@
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import cache
 
 import numpy as np
 
 from sightline_core.quantities import join_names
-from sightline_investigation.change_events import list_changed, list_events, list_nearby, list_searched, merge_changes
+from sightline_investigation.change_events import (
+    list_changed,
+    list_events,
+    list_nearby,
+    list_searched,
+    list_suspects,
+    merge_changes,
+)
+from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates
+from sightline_investigation.history import Periods
 from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
 from sightline_investigation.metrics.calls import count_refusals
 from sightline_investigation.metrics.causes import add_trigger, complete_cause
 from sightline_investigation.metrics.division import MEASURES, Divider, Part
+from sightline_investigation.metrics.periods import MIN_BASELINE_POINTS, Past, read_history, split_periods
 from sightline_investigation.metrics.seen_changes import SEARCHED, find_releases, find_surges, measure_release
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS
 from sightline_investigation.metrics.symptoms import Watched, divide_symptom, find_window, gather_in_place, list_watched
 from sightline_investigation.metrics.volume import Volumes
-from sightline_investigation.model import Change, ChangeEvent, Event, Gap, Question, Report, Window
+from sightline_investigation.model import Cause, Change, ChangeEvent, Event, Gap, Question, Report, Window
 from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import (
     HIGH_ERROR_RATIO,
@@ -29,16 +40,14 @@ from sightline_investigation.ranking import (
     Share,
     decide,
     find_paths,
+    is_silent_without_stall,
     list_doubts,
     rank,
 )
 
-BASELINE_MS = 3_600_000
-"""The length of the baseline, unless the window is longer."""
 _RECENT_MS = (900_000, 120_000)
 """The windows that are compared besides those that begin at an onset: alerts look back about this far."""
 _MIN_POINTS = 2  # a single one shows no spread
-_MIN_BASELINE_POINTS = 6  # fewer show the spread only roughly
 _MAX_NAMED = 3  # as many as fit into a line
 _MIN_DOUBTFUL_STRENGTH = 0.5  # two standard deviations
 _ALERT_TOLERANCE = 0.4
@@ -61,23 +70,44 @@ def analyse(metrics: Metrics, question: Question) -> Report:
         alerts = [event.at for event in question.events if event.kind == "alert"]
         times = (min([end, *alerts]) - _RECENT_MS[0], end - max(_RECENT_MS[1], _MIN_POINTS * metrics.step))
         starts = [max((time - metrics.start) // metrics.step, metrics.size // 2) for time in times]
-    splits = [_split(metrics, start, metrics.size) for start in starts if _MIN_POINTS <= start < metrics.size]
-    if not splits or not metrics.requests:
+    windows = [slice(start, metrics.size) for start in starts if _MIN_POINTS <= start < metrics.size]
+    if not windows or not metrics.requests:
         reason = "too few complete intervals in the window or before it" if metrics.requests else "none were read"
         window = Window(min(question.start or end - _RECENT_MS[0], end), end)
-        gap = Gap("trace metrics", reason)
-        return add_events(Report("unknown", question.env, window, None, missing=(gap,)), question.events)
-    if question.start is None:
-        silence = _find_silence(metrics, question)
-        if silence and (report := _compare_from_onset(metrics, question, silence, end, ongoing=True)).causes:
+        return _give_up(question, window, Gap("trace metrics", reason))
+    past = Past(metrics, read_history(metrics, question), end)
+    if question.start is not None:
+        return _compare(past, question, past.history.frame(question, past.locate(windows[0])))
+    candidates = list_candidates(past.history, question)
+    compare = cache(lambda periods, asked: _compare(past, asked, periods))
+
+    def find_causes(periods: Periods, asked: Question) -> Sequence[Cause]:
+        return compare(periods, asked).causes
+
+    periods = EpisodeChooser(past.history, question, find_causes, find_causes).choose(candidates)
+    if periods is None:
+        report = _guess(past, question, windows)
+        if report.causes or not candidates:
             return report
-        watched = list_watched(metrics, question, _list_entries(metrics, question))
-        for split in _find_rises(metrics, question, watched)[:1]:
-            if (report := _compare_from_onset(metrics, question, split, end, ongoing=True)).symptoms:
-                return report
-    reports = [_compare(metrics, question, split, end) for split in splits]
-    if question.start is None:
-        reports += _search_changes(metrics, question, end)
+        periods = past.history.frame_episodes(question, candidates[:1])
+    return compare(periods, question)
+
+
+def _give_up(question: Question, window: Window, gap: Gap) -> Report:
+    return add_events(Report("unknown", question.env, window, None, missing=(gap,)), question.events)
+
+
+def _guess(past: Past, question: Question, windows: Iterable[slice]) -> Report:
+    """Return the best report on the windows of changes that are no episode, and on the recent `windows`."""
+    silence = _find_silence(past, question)
+    if silence and (report := _compare_from_onset(past, question, silence, ongoing=True)).causes:
+        return report
+    watched = list_watched(past.metrics, question, _list_entries(past.metrics, question))
+    for window in _find_rises(past, question, watched)[:1]:
+        if (report := _compare_from_onset(past, question, window, ongoing=True)).symptoms:
+            return report
+    reports = [_compare(past, question, past.guess(question, window, is_onset=False)) for window in windows]
+    reports += _search_changes(past, question)
 
     def order(report: Report) -> tuple[bool, bool, float]:
         score = report.causes[0].score if report.causes else 0
@@ -97,29 +127,21 @@ def abridge(names: Sequence[str]) -> str:
     return join_names(names, _MAX_NAMED)
 
 
-def _split(metrics: Metrics, start: int, stop: int) -> Split:
-    length = max(BASELINE_MS // metrics.step, stop - start)
-    # The change may have begun within the interval before.
-    last = start - 1 if start > _MIN_BASELINE_POINTS else start
-    return Split(slice(max(start - length, 0), last), slice(start, stop))
-
-
-def _compare_from_onset(
-    metrics: Metrics, question: Question, split: Split, end: int, *, ongoing: bool = False
-) -> Report:
+def _compare_from_onset(past: Past, question: Question, window: slice, *, ongoing: bool = False) -> Report:
     """Return the report with its onset, or that on the recent part of a window that begins with another incident.
 
     The symptom is known to be `ongoing` in the recent part, even if that alone is too short to show its cause.
     """
-    report = _compare(metrics, question, split, end)
-    first = [cause.service for cause in report.causes[:1]]
-    recent = _find_recent(metrics, question).start
-    if first and split.after.start < recent < split.after.stop:
-        late = _compare(metrics, question, Split(split.before, slice(recent, split.after.stop)), end)
-        if first[0] not in (cause.service for cause in late.causes) and (late.causes or not ongoing):
+    periods = past.guess(question, window, is_onset=True)
+    report = _compare(past, question, periods)
+    recent = past.metrics.time_at(_find_recent(past.metrics, question).start)
+    if report.causes and periods.window.start < recent < periods.window.end:
+        left_out = (*periods.left_out, Window(periods.window.start - past.metrics.step, recent))
+        later = replace(periods, window=Window(recent, periods.window.end), onset=None, left_out=left_out)
+        late = _compare(past, question, later)
+        if report.causes[0].service not in (cause.service for cause in late.causes) and (late.causes or not ongoing):
             return late
-    onset = Event(report.window.start, "onset", "The change began", "".join(first))
-    return add_events(replace(report, onset=onset.at), [onset])
+    return report
 
 
 def _find_recent(metrics: Metrics, question: Question) -> slice:
@@ -130,21 +152,23 @@ def _find_recent(metrics: Metrics, question: Question) -> slice:
     return slice(max(first, 0), max(min(last, metrics.size), 0))
 
 
-def _find_silence(metrics: Metrics, question: Question) -> Split | None:
+def _find_silence(past: Past, question: Question) -> slice | None:
     """Return the time since an alerting service last had a request. How slow it was before is not why it alerts."""
+    metrics = past.metrics
     starts = []
     for service in question.services if question.is_alerting else ():
         if service not in metrics.requests:
             continue
         start = int(np.flatnonzero(metrics.requests[service].hits).max(initial=-1)) + 1
-        if _MIN_BASELINE_POINTS <= start <= metrics.size - _MIN_POINTS and start < _find_recent(metrics, question).stop:
-            volumes = Volumes(metrics, _split(metrics, start, metrics.size), [service], is_alerting=True)
+        if MIN_BASELINE_POINTS <= start <= metrics.size - _MIN_POINTS and start < _find_recent(metrics, question).stop:
+            volumes = Volumes(metrics, past.split(question, slice(start, metrics.size)), [service], is_alerting=True)
             starts += [start] if service in volumes.silent else []
-    return _split(metrics, min(starts), metrics.size) if starts else None
+    return slice(min(starts), metrics.size) if starts else None
 
 
-def _find_rises(metrics: Metrics, question: Question, watched: Iterable[Watched]) -> list[Split]:
+def _find_rises(past: Past, question: Question, watched: Iterable[Watched]) -> list[slice]:
     """Return the windows of clear recent rises: first those of the measure in question, then the clearest."""
+    metrics = past.metrics
     candidates = []
     for whole in watched:
         for subject in (whole, *(Watched(whole.measure, series) for series in whole.resources)):
@@ -152,32 +176,32 @@ def _find_rises(metrics: Metrics, question: Question, watched: Iterable[Watched]
             if start:
                 # The last intervals do not show yet whether it has ended.
                 stop = metrics.size if (metrics.size - stop) * metrics.step <= _RECENT_MS[1] else stop
-                divider = _build_divider(metrics, question, _split(metrics, start, stop))
+                divider = _build_divider(metrics, question, past.split(question, slice(start, stop)))
                 if (strength := subject.find_rise(divider).shift.strength) >= _SEARCHED_STRENGTH:
                     candidates.append((subject.measure == question.symptom, subject is whole, strength, start, stop))
     bounds = dict.fromkeys(candidate[-2:] for candidate in sorted(candidates, reverse=True))
-    return [_split(metrics, start, stop) for start, stop in bounds]
+    return [slice(start, stop) for start, stop in bounds]
 
 
-def _search_changes(metrics: Metrics, question: Question, end: int) -> Iterator[Report]:
+def _search_changes(past: Past, question: Question) -> Iterator[Report]:
     """Yield the reports with a cause, for the windows in which any service changed."""
-    scope = _find_scope(metrics, question.services)
-    watched = (Watched(measure, metrics.requests[service]) for service in scope for measure in MEASURES)
-    for split in [*_find_rises(metrics, question, watched)[:MAX_CAUSES], *_find_splits(metrics, question)]:
-        if (report := _compare_from_onset(metrics, question, split, end)).causes:
+    scope = _find_scope(past.metrics, question.services)
+    watched = (Watched(measure, past.metrics.requests[service]) for service in scope for measure in MEASURES)
+    for window in [*_find_rises(past, question, watched)[:MAX_CAUSES], *_find_steps(past.metrics, question)]:
+        if (report := _compare_from_onset(past, question, window)).causes:
             yield report
 
 
-def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
+def _find_steps(metrics: Metrics, question: Question) -> list[slice]:
     """Return the windows in which any service changed."""
     starts = []
     for services in filter(None, (question.services, _find_scope(metrics, question.services))):
         levels = [level for service in services for level in _list_levels(metrics, service)]
         if (step := find_onset(levels)) is not None:
             starts.append(step)
-    earliest = min(_MIN_BASELINE_POINTS, metrics.size // 4)
+    earliest = min(MIN_BASELINE_POINTS, metrics.size // 4)
     latest = _find_recent(metrics, question).stop
-    return [_split(metrics, start, metrics.size) for start in dict.fromkeys(starts) if earliest <= start < latest]
+    return [slice(start, metrics.size) for start in dict.fromkeys(starts) if earliest <= start < latest]
 
 
 def _list_levels(metrics: Metrics, service: str) -> Iterator[list[float]]:
@@ -232,14 +256,22 @@ def _divide(
     return Division(tuple(symptoms), tuple(shares)), parts
 
 
-def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Report:
+def _compare(past: Past, question: Question, periods: Periods) -> Report:
+    metrics = past.metrics
+    split = split_periods(metrics, periods)
+    window = Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), past.end))
+    if not split.before.size:
+        return _give_up(question, window, Gap("baseline", "no healthy time was found before the window"))
     entries = _list_entries(metrics, question)
     asked = entries if question.services else []
-    window = Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), end))
-    done = merge_changes(question, [*find_releases(metrics, split), *find_surges(metrics, split)], question.env, window)
-    divider = _build_divider(metrics, question, split, done)
+    seen = [*find_releases(metrics, split), *find_surges(metrics, split)]
+    done = merge_changes(question, seen, question.env, Window(window.start, past.end))
+    suspects = list_suspects(done, periods)
+    divider = _build_divider(metrics, question, split, suspects)
     min_strength = _SEARCHED_STRENGTH if question.start is None else 1
     division, parts = _divide(divider, question, entries, min_strength)
+    requests = {name: service_details.count_requests(metrics, split, name) for name in metrics.requests}
+    division = replace(division, is_silent=is_silent_without_stall(asked, requests), earlier=periods.earlier)
     volumes = Volumes(metrics, split, asked, question.is_alerting)
     # The number of a service's requests is decided by its callers, unless their spans show that they still send.
     led = [name for name in asked if name in volumes.shifts and not volumes.is_stopped_consumer(name, metrics.requests)]
@@ -250,17 +282,19 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     changes += found.find_usage_changes(metrics, split, scope)
     places = {(part.series.service, part.change.service) for part in parts if part.kind in {"node", "zone"}}
     changes = [_add_places(change, places) for change in changes]
-    releases = [row for row in done if row.kind == "release" and row.seen and row.service in scope]
+    releases = [row for row in suspects if row.kind == "release" and row.seen and row.service in scope]
     listed = [*changes, *(measure_release(metrics, split, release) for release in releases)]
     for service in dict.fromkeys(change.service for change in [*changes, *(part.change for part in parts)]):
         listed += found.find_inner_changes(divider, service)
     parts += degradations
     calls = metrics.calls | {(part.series.service, part.change.service) for part in parts if part.kind != "service"}
     ranking = rank(listed, calls, question, division, list_changed(done))
-    causes = tuple(complete_cause(divider, cause, parts) for cause in ranking.causes)
+    causes = tuple(complete_cause(divider, cause, parts, done) for cause in ranking.causes)
     harmed = {*ranking.affected, *(cause.service for cause in ranking.causes)}
     weak = [change for change in changes if change.service not in harmed and not change.suffers_from]
-    shown = asked[:_MAX_NAMED] or sorted(entries, key=lambda name: name not in harmed)[:1]
+    suffering = {symptom.service for symptom in ranking.symptoms}
+    shown = sorted(entries, key=lambda name: (name not in suffering, not asked and name not in harmed))
+    del shown[_MAX_NAMED if asked else 1 :]
     doubts = list_doubts(ranking, question)
     if not ranking.causes and question.end is None and any(change.at >= window.end for change in done):
         doubts.append(Gap("changes", "the latest one is newer than the data that was compared; ask again in a minute"))
@@ -277,7 +311,8 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
         decide(ranking.causes, [*doubts, *_find_gaps(metrics, split, question.services or shown)]),
         question.env,
         window,
-        Window(metrics.time_at(split.before.start), metrics.time_at(split.before.stop)),
+        Window(metrics.time_at(int(split.before[0])), metrics.time_at(int(split.before[-1]) + 1)),
+        periods.onset,
         impact=tuple(service_details.measure_impact(metrics, split, name) for name in shown),
         causes=causes,
         affected=ranking.affected,
@@ -287,7 +322,10 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
         nearby_changes=list_nearby(done, causes, window.start),
         searched=list_searched(question, SEARCHED),
     )
-    return add_events(report, [*question.events, *list_events(done)])
+    events = [*question.events, *list_events(done)]
+    if periods.onset is not None:
+        events.append(Event(periods.onset, "onset", "The change began", "".join(row.service for row in causes[:1])))
+    return add_episodes(add_events(report, events), past.history, periods)
 
 
 def _add_places(change: Change, places: Iterable[tuple[str, str]]) -> Change:
@@ -321,7 +359,7 @@ def _find_gaps(metrics: Metrics, split: Split, services: Sequence[str]) -> Itera
             continue
         by_reason.setdefault(reason, []).append(service)
     yield from (Gap(signal, f"{text} {abridge(names)}") for (signal, text), names in by_reason.items())
-    if split.before.stop - split.before.start < _MIN_BASELINE_POINTS:
+    if split.before.size < MIN_BASELINE_POINTS:
         yield Gap("baseline", "too short to tell a small change from noise")
     if not any(series.hits[split.after][-_MIN_POINTS:].any() for series in metrics.requests.values()):
         yield Gap("trace metrics", "no service has any at the end of the window; telemetry may be interrupted")

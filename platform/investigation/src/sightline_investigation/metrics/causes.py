@@ -13,6 +13,7 @@ from sightline_investigation.metrics.service_details import draw_change, find_ta
 from sightline_investigation.metrics.shifts import compare_counts
 from sightline_investigation.model import Cause, Change, ChangeEvent, Measure, Window
 from sightline_investigation.ranking import name_effect
+from sightline_investigation.stores import name_stores
 from sightline_investigation.triggers import choose_surge, choose_trigger, is_convincing
 
 
@@ -51,8 +52,8 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     return replace(part, certain=False, trigger=trigger)
 
 
-def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part]) -> Cause:
-    """Return a cause with what the `parts` behind its changes show."""
+def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part], changes: Sequence[ChangeEvent]) -> Cause:
+    """Return a cause with what the `parts` behind its changes show. `changes` has those after the window too."""
     metrics = divider.metrics
     change = cause.changes[0]
     part = next(
@@ -62,6 +63,9 @@ def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part]) -> Cau
     cause = replace(cause, kind=part.kind if part else "service", charts=(chart,))
     if part and part.title:
         cause = replace(cause, title=part.title)
+    elif change.signal == "calls" and cause.kind == "service":
+        more = "more" if change.after > (change.before or 0) else "fewer"
+        cause = replace(cause, title=f"{cause.service} makes {more} {change.text}")
     if not cause.share:
         cause = replace(cause, trigger=_find_own_trigger(divider, change, part))
     if cause.kind == "service":
@@ -69,7 +73,7 @@ def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part]) -> Cau
     elif cause.kind in {"database", "cache"}:
         statement = _find_statement(divider, cause.service, "errors" if change.unit == "ratio" else "latency")
         cause = replace(cause, statement=statement, client=_find_new_client(divider, cause.service))
-    return add_action(cause, divider.changes)
+    return add_action(name_stores(cause, metrics.stores), changes)
 
 
 def _find_own_trigger(divider: Divider, change: Change, part: Part | None) -> ChangeEvent | None:

@@ -1,6 +1,7 @@
 """Finds the changes that trace metrics show, and when a series began to rise, more exactly than to an interval."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 import numpy as np
 
@@ -9,6 +10,7 @@ from sightline_investigation.metrics.series import Metrics, Series, Split, Value
 from sightline_investigation.metrics.shifts import SUPPORTING_SCORE, compare, compare_counts
 from sightline_investigation.model import Change, ChangeEvent, Measure, Window
 from sightline_investigation.triggers import MIN_SURGE, Samples, describe_surge, locate_onset, locate_rise
+from sightline_investigation.value_runs import list_runs
 
 SEARCHED = ("versions", "traffic")
 _SLICES = 6  # of an interval, which is mostly 30 seconds
@@ -16,28 +18,37 @@ _FIRST_RISE = 1.5  # times the usual latency: a queue or a leak passes this long
 
 
 def find_releases(metrics: Metrics, split: Split) -> Iterator[ChangeEvent]:
-    """Yield each version that began to serve requests in the window or shortly before it."""
+    """Yield each version that began to serve requests, or came back, from shortly before the window on."""
     for service, whole in metrics.requests.items():
         versions = metrics.group(service, "version")
-        for version, series in versions.items():
-            first = int((series.hits > 0).argmax())
-            is_recent = (split.after.start - first) * metrics.step <= LOOK_BACK_MS and first < split.after.stop
-            if not (is_recent and whole.hits[:first].any()) or service in metrics.libraries:
+        if not versions or service in metrics.libraries:
+            continue
+        counts = {name: series.hits for name, series in versions.items()}
+        counts[""] = np.maximum(whole.hits - np.sum(list(counts.values()), axis=0), 0).round()
+        for run in list_runs(counts, metrics.step):
+            is_recent = (split.after.start - run.first) * metrics.step <= LOOK_BACK_MS
+            if not (run.value and run.previous is not None and is_recent and whole.hits[: run.first].any()):
                 continue
-            earlier = {name: other.hits for name, other in versions.items() if other.hits[:first].any()}
-            previous = max(earlier, key=lambda name: earlier[name][:first][::-1].tolist(), default="")
-            old = earlier.get(previous, whole.hits - series.hits)
-            last = int(np.flatnonzero(old).max(initial=0))
+            own = counts[run.value]
             # In an interval that has both versions, the old one is taken to come first.
-            at = metrics.time_at(first + 1) - _share_ms(metrics, series.hits, _expect_hits(series, whole, first), first)
-            replaced_at = metrics.time_at(last) + _share_ms(metrics, old, whole.hits, last)
-            yield ChangeEvent("release", at, service, "", version, previous, finished_at=replaced_at, seen=True)
+            at = metrics.time_at(run.first + 1) - _share_ms(
+                metrics, own, _expect_hits(own, whole, run.first), run.first
+            )
+            last = run.previous_last
+            finished_at = metrics.time_at(last) + _share_ms(metrics, counts[run.previous], whole.hits, last)
+            change = ChangeEvent(
+                "release", at, service, "", run.value, run.previous, finished_at=finished_at, seen=True
+            )
+            if run.successor is not None:
+                replaced_at = metrics.time_at(run.last) + _share_ms(metrics, own, whole.hits, run.last)
+                change = replace(change, replaced_at=replaced_at, replaced_by=run.successor)
+            yield change
 
 
 def find_surges(metrics: Metrics, split: Split) -> Iterator[ChangeEvent]:
     """Yield the rises of traffic at the services that no other one calls."""
     seconds = np.full(metrics.size, metrics.step / 1000)
-    compared = np.arange(split.before.start, split.after.stop)
+    compared = np.arange(split.before[0], split.after.stop)
     for service, series in metrics.requests.items():
         if metrics.list_callers(service) or service in metrics.libraries:
             continue
@@ -70,19 +81,22 @@ def locate_shift(metrics: Metrics, split: Split, series: Series, measure: Measur
 
 def _locate(metrics: Metrics, split: Split, hits: Values, bad_shares: Values, final_share: float) -> Window:
     """Return the onset. An interval with fewer bad requests than the `final_share` is taken to have them at its end."""
-    compared = slice(split.before.start, split.after.stop)
+    # The interval before the window is in neither, but may have the onset.
+    compared = np.unique(np.r_[split.before, min(split.before[-1] + 1, split.after.start), split.after])
     shares = np.clip(np.nan_to_num(bad_shares[compared]), 0, 1)[:, np.newaxis]
     level = np.maximum(shares, max(final_share, 1e-9))
     sliced = np.clip(_SLICES * shares / level - np.arange(_SLICES)[::-1], 0, 1) * level
     counts = np.repeat(hits[compared] / _SLICES, _SLICES)
-    starts = metrics.time_at(compared.start) + np.arange(counts.size) * metrics.step // _SLICES
+    starts = (
+        metrics.start + compared[:, np.newaxis] * metrics.step + np.arange(_SLICES) * metrics.step // _SLICES
+    ).ravel()
     samples = Samples(starts, starts + metrics.step // _SLICES, counts, counts * sliced.ravel())
     return locate_onset(samples, Window(metrics.time_at(split.after.start), metrics.time_at(split.after.stop)))
 
 
-def _expect_hits(version: Series, whole: Series, first: int) -> Values:
+def _expect_hits(version: Values, whole: Series, first: int) -> Values:
     """Return the requests of a version at the share that it has after its `first` interval: a canary never gets all."""
-    shares = divide(version.hits, whole.hits)[first + 1 : first + 2]
+    shares = divide(version, whole.hits)[first + 1 : first + 2]
     return whole.hits * next((float(share) for share in shares if share > 0), 1)
 
 

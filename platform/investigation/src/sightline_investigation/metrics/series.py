@@ -1,8 +1,8 @@
 """The input of the analysis: series of requests on one grid of times."""
 
 from collections import defaultdict
-from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Literal, NamedTuple
 
@@ -59,9 +59,9 @@ class GaugeSeries(NamedTuple):
 
 
 class Split(NamedTuple):
-    """The points of baseline and window."""
+    """The points of baseline and window. Those of the baseline need not be adjacent."""
 
-    before: slice
+    before: NDArray[np.intp]
     after: slice
 
 
@@ -70,6 +70,7 @@ class Metrics:
     """Series of one environment, with `size` complete intervals of `step` milliseconds from `start` on.
 
     `libraries` are the services that only have the spans of calls, such as a database's client with a name of its own.
+    `stores` has what to call the peers that are databases or caches.
     """
 
     start: int
@@ -79,6 +80,7 @@ class Metrics:
     calls: frozenset[tuple[str, str]] = frozenset()
     gauges: tuple[GaugeSeries, ...] = ()
     libraries: frozenset[str] = frozenset()
+    stores: Mapping[str, str] = field(default_factory=dict)
 
     @cached_property
     def requests(self) -> dict[str, Series]:
@@ -132,6 +134,7 @@ class Metrics:
             self.calls,
             tuple(gauge._replace(values=gauge.values[kept]) for gauge in self.gauges),
             self.libraries,
+            self.stores,
         )
 
 

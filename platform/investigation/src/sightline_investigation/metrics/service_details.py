@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import numpy as np
+from numpy.typing import NDArray
 
 from sightline_investigation.actions import has_healthy_instance
 from sightline_investigation.metrics.calls import count_refusals
@@ -16,19 +17,25 @@ _MIN_DIFFERENCE = 0.3
 _SLOW_FACTOR = 2  # of the usual duration, for a tag value without a baseline
 
 
-def measure_impact(metrics: Metrics, split: Split, service: str) -> Impact:
+def count_requests(metrics: Metrics, split: Split, service: str) -> tuple[Requests, Requests]:
     """Return the requests of a service in baseline and window."""
     series = metrics.requests[service]
+    refusals = count_refusals(metrics, service).errors
 
-    def count(part: slice) -> Requests:
+    def count(part: slice | NDArray[np.intp]) -> Requests:
         hits, time_ms = series.hits[part], series.time_ms[part]
         total, timed = float(hits.sum()), float(hits[np.isfinite(time_ms)].sum())
         latency = float(np.nansum(time_ms)) / timed if timed else None
         rate = total * 1000 / (len(hits) * metrics.step)
-        refused = float(count_refusals(metrics, service).errors[part].sum())
-        return Requests(total, float(series.errors[part].sum()), rate, latency, refused=refused)
+        return Requests(total, float(series.errors[part].sum()), rate, latency, refused=float(refusals[part].sum()))
 
-    return Impact(service, count(split.before), count(split.after), tuple(_draw(metrics, split, series).values()))
+    return count(split.before), count(split.after)
+
+
+def measure_impact(metrics: Metrics, split: Split, service: str) -> Impact:
+    """Return the requests of a service with their charts."""
+    charts = _draw(metrics, split, metrics.requests[service])
+    return Impact(service, *count_requests(metrics, split, service), tuple(charts.values()))
 
 
 def draw_change(metrics: Metrics, split: Split, change: Change, series: Series | None) -> Chart:
@@ -71,9 +78,11 @@ def _is_slow(series: Series, split: Split, usual_ms: float) -> bool:
 
 def _draw(metrics: Metrics, split: Split, series: Series) -> dict[str, Chart]:
     def draw(title: str, unit: Unit, values: Values) -> Chart:
-        shown = tuple(round(float(value), 5) if np.isfinite(value) else None for value in values[split.before.start :])
+        shown = tuple(
+            round(float(value), 5) if np.isfinite(value) else None for value in values[int(split.before[0]) :]
+        )
         name = f"{title} of {series.service} {series.value}".rstrip()
-        return Chart(name, unit, metrics.time_at(split.before.start), metrics.step, shown)
+        return Chart(name, unit, metrics.time_at(int(split.before[0])), metrics.step, shown)
 
     return {
         "traffic": draw("Requests", "per_second", series.hits * 1000 / metrics.step),

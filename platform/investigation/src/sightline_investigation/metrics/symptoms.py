@@ -142,7 +142,9 @@ def divide_symptom(
         return None
     total = sum(excess for _, excess, _ in found.values())
     parts = [part for _, excess, own in found.values() for part in scale(own, excess / total)]
-    return max(found.values(), key=lambda subject: subject[1])[0], parts
+    # The impact is that of the service nearest to users.
+    outermost = [name for name in found if found.keys().isdisjoint(divider.metrics.list_callers(name))]
+    return found[max(outermost or found, key=lambda name: found[name][1])][0], parts
 
 
 def _estimate_time(question: Question, watched: Watched, rise: Rise) -> float:
@@ -160,7 +162,9 @@ def _name(question: Question, watched: Watched, rise: Rise) -> Symptom:
         SLOW: f"requests of {subject} slower than {question.slow_ms or 0:g} ms",
     }
     text = texts.get(watched.series.key, change.text)
-    return Symptom(watched.measure, text, change.before, change.after, change.unit, estimated=True)
+    return Symptom(
+        watched.measure, text, change.before, change.after, change.unit, estimated=True, service=watched.series.service
+    )
 
 
 def gather_in_place(divider: Divider, parts: list[Part]) -> list[Part]:

@@ -39,6 +39,23 @@ def describe_change_event(change: ChangeEvent, *, beside: int | None = None) -> 
     return text[0].upper() + text[1:]
 
 
+def describe_replacement(change: ChangeEvent) -> str:
+    """Return what has followed a replaced change: `The flag a of cart is off again since 12:00:00 UTC`."""
+    at = change.replaced_at or change.at
+    time = f"{format_time(at, beside=change.at)} UTC"
+    following = _shorten(change.replaced_by)
+    if change.kind == "release":
+        deed = f"was replaced by {following} at {time}" if following else f"was replaced at {time}"
+    elif following and change.replaced_by == change.previous:
+        deed = f"is {following} again since {time}"
+    elif following:
+        deed = f"was changed to {following} at {time}"
+    else:
+        deed = f"was changed again at {time}"
+    text = f"{name_subject(change)} {deed}"
+    return text[0].upper() + text[1:]
+
+
 def name_link(change: ChangeEvent) -> str:
     """Return the label of a change's link."""
     return "Commit" if change.commit else "Change"

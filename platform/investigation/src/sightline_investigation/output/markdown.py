@@ -24,6 +24,7 @@ def format_markdown(report: Report, source: str) -> str:
     events = sorted(report.timeline, key=lambda event: event.at)
     sections = {
         "Timeline (UTC)": [_describe_event(event, report.window.start) for event in events],
+        "Episodes": phrases.describe_episodes(report),
         "Symptoms": [f"{code(row.text, _MAX_LENGTH)}: {phrases.describe_symptom(row)}" for row in report.symptoms],
         "KPIs": [code(describe_loss(loss), _MAX_LENGTH) for loss in report.losses],
         "Requests": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],

@@ -3,8 +3,10 @@
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Literal
 
+from sightline_core.quantities import count_of
+
 if TYPE_CHECKING:
-    from sightline_investigation.model import Cause, Impact, Report, Requests, Symptom, TagValue, Unit, Window
+    from sightline_investigation.model import Cause, Episode, Impact, Report, Requests, Symptom, TagValue, Unit, Window
 
 VERDICTS = {
     "unchanged": "Nothing to explain: failures and latency did not rise much",
@@ -12,6 +14,7 @@ VERDICTS = {
 }
 HEADLINES = {"likely": "Likely cause", "possible": "Possible cause"}
 _MEASURES = {"errors": "failures", "latency": "time"}
+_KINDS = {"errors": "failures", "refusals": "statuses 4xx", "latency": "slowness", "silence": "no requests"}
 _MIN_RISES = {"refused": 0.1, "abandoned": 0.01}
 """Of all requests. Scanners and expired sessions bring smaller rises of 4xx."""
 _SCALES: dict[Unit, tuple[tuple[float, str], ...]] = {
@@ -49,7 +52,26 @@ def describe_times(report: Report) -> str:
         return f"{format_time(window.start, beside=beside)} to {format_time(window.end, beside=window.start)}"
 
     baseline = f"baseline {describe(report.baseline, report.window.start)}" if report.baseline else "no baseline"
+    if report.baseline and (count := sum(part.end < report.baseline.end for part in report.left_out)):
+        baseline += f" without {count_of(count, 'unhealthy period')}"
     return f"{describe(report.window)} UTC, {baseline}"
+
+
+def describe_episode(episode: Episode) -> str:
+    """Return its symptoms, such as `failures, slowness`."""
+    return ", ".join(text for kind, text in _KINDS.items() if kind in episode.kinds)
+
+
+def describe_episodes(report: Report) -> list[str]:
+    """Return the time and the symptoms of each episode, the newest first; nothing if it has only the window's."""
+    if len(report.episodes) <= 1 and not report.left_out:
+        return []
+    lines = []
+    for episode in reversed(report.episodes):
+        start, end = (format_time(at, beside=report.window.end) for at in (episode.start, episode.end))
+        time = f"{start} to {end}" if episode.has_ended else f"since {start}"
+        lines.append(f"{time} UTC: {describe_episode(episode)}")
+    return lines
 
 
 def describe_impact(impact: Impact) -> str:
@@ -94,6 +116,8 @@ def describe_symptom(symptom: Symptom) -> str:
 
 def describe_confidence(cause: Cause, report: Report) -> str:
     """Return how sure a cause is, and how much of the symptom it explains."""
+    if cause.began_earlier:
+        return f"{cause.confidence}; the cause of an earlier episode, which goes on"
     if cause.share is None or cause.measure is None:
         return f"{cause.confidence}; ranked by the strength of its changes, without a share"
     about = "about " if any(s.estimated for s in report.symptoms if s.measure == cause.measure) else ""

@@ -71,6 +71,7 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
     yield "Window", phrases.describe_times(report)
     if report.onset is not None:
         yield "Onset", f"{phrases.format_time(report.onset, beside=report.window.start)} UTC"
+    yield from _list("Episode", phrases.describe_episodes(report), room)
     alerts = dict.fromkeys(flat(event.text, room) for event in report.timeline if event.kind == "alert")
     yield from _list("Alert", list(alerts), room)
     symptoms = [_fit(symptom.text, _join(phrases.describe_symptom(symptom)), 2 * room) for symptom in report.symptoms]
@@ -90,7 +91,7 @@ def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> It
         yield from _wrap("trigger", describe_change_event(cause.trigger, beside=report.window.end), room)
     for change in cause.changes[: 3 if best else 1]:
         yield from _wrap("measure", _describe_change(change, room), room)
-    yield from _wrap("query", flat(cause.statement, 3 * room if best else room), room)
+    yield from _wrap("query", flat(cause.statement, 5 * room if best else room), room)
     yield from _wrap("client", cause.client, room)
     for tag in cause.tags[: 2 if best else 1]:
         owner = f" of {tag.service}" if tag.service else ""

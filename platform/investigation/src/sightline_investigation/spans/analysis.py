@@ -1,13 +1,27 @@
 """Answers a question from `duckdb_tables.TABLES`."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from functools import cache, lru_cache
 from typing import Any
 
 from sightline_investigation.actions import add_action
 from sightline_investigation.change_events import list_events, list_nearby
-from sightline_investigation.model import Cause, ChangeEvent, Event, ExampleSpan, Gap, Impact, Question, Report, Window
+from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates, span_baseline
+from sightline_investigation.history import History, Periods
+from sightline_investigation.model import (
+    Cause,
+    ChangeEvent,
+    Episode,
+    Event,
+    ExampleSpan,
+    Gap,
+    Impact,
+    Question,
+    Report,
+    Window,
+)
 from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import (
     HIGH_ERROR_RATIO,
@@ -18,16 +32,26 @@ from sightline_investigation.ranking import (
     list_doubts,
     list_roots,
 )
+from sightline_investigation.spans.activity import read_history
 from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import Comparison, Explanation, compare_periods
 from sightline_investigation.spans.duckdb_tables import MS, Database, open_scratch
 from sightline_investigation.spans.durations import NOISE_MS
-from sightline_investigation.spans.examples import find_log, find_request, find_span, find_statement, find_tags
+from sightline_investigation.spans.examples import (
+    find_error,
+    find_log,
+    find_request,
+    find_span,
+    find_statement,
+    find_tags,
+)
 from sightline_investigation.spans.explanation import explain
 from sightline_investigation.spans.facts import locate_finding
 from sightline_investigation.spans.findings import Finding, score_shares
-from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
+from sightline_investigation.spans.periods import choose_env, guess_periods
 from sightline_investigation.spans.precedence import Evidence, read_evidence
+from sightline_investigation.spans.sample import list_stores
+from sightline_investigation.stores import name_stores
 from sightline_investigation.triggers import choose_surge, choose_trigger
 
 MIN_REQUESTS = 10
@@ -53,15 +77,21 @@ def investigate(connection: Any, question: Question) -> Report:
     Raises:
         SightlineError: the environment or a service is unknown.
     """
-    with compare(connection, question) as comparison:
+    with compare(read_past(connection, question), question) as comparison:
         return write_report(comparison, question)
 
 
-@contextmanager
-def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
-    """Compare the telemetry in `duckdb_tables.TABLES`. The connection is only scanned, so it needs little memory.
+@dataclass(frozen=True, slots=True)
+class Past:
+    """The telemetry of one environment, with what was left out in choosing that, and its episodes."""
 
-    Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
+    source: Database
+    gaps: tuple[Gap, ...]
+    history: History
+
+
+def read_past(connection: Any, question: Question) -> Past:
+    """Read the episodes of the telemetry in `duckdb_tables.TABLES`.
 
     Raises:
         SightlineError: the environment or a service is unknown.
@@ -69,25 +99,62 @@ def compare(connection: Any, question: Question, *, live: bool = False) -> Itera
     source = Database(connection)
     end = _find_end(source) if question.end is None else question.end
     env, gaps = choose_env(source, question, end)
+    source = source.bind(env=env)
+    return Past(source, gaps, read_history(source, question, max(end, (question.start or 0) + 1)))
+
+
+@contextmanager
+def compare(
+    past: Past, question: Question, episodes: Sequence[Episode] | None = None, *, live: bool = False
+) -> Iterator[Comparison]:
+    """Compare a window with its baseline. The connection is only scanned, so it needs little memory.
+
+    Without a start, the window is that of one of the `episodes`, by default those that the question may be about.
+    Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
+    """
+    history = past.history
     with ExitStack() as stack:
 
+        @lru_cache(maxsize=1)
         def run(periods: Periods) -> Comparison:
             stack.close()
             window = periods.window
-            bound = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
+            bound = past.source.bind(since=periods.since * MS, start=window.start * MS, end=window.end * MS)
             sample = Database(stack.enter_context(open_scratch(_MEMORY)), bound.parameters)
-            return compare_periods(bound, sample, question, periods, list(gaps), live=live)
+            comparison = compare_periods(bound, sample, question, history, periods, live=live)
+            return replace(comparison, missing=[*past.gaps, *comparison.missing])
 
-        # A step without a cause, such as the end of a warm-up, must not hide another change.
-        for periods in propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)):
-            if find_first_cause(comparison := run(periods), question):
-                break
-        guessed = comparison.periods
-        if question.start is None and (onset := _correct_onset(comparison, explain(comparison, question))):
-            comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))
-            if not find_first_cause(comparison, question):
-                comparison = run(guessed)
-        yield comparison
+        @cache
+        def find_causes(periods: Periods, asked: Question) -> Sequence[Cause]:
+            return explain(run(periods), asked).ranking.causes
+
+        def write_causes(periods: Periods, asked: Question) -> Sequence[Cause]:
+            return write_report(run(periods), asked).causes
+
+        if question.start is not None:
+            yield run(history.frame(question, Window(question.start, history.data.end)))
+            return
+        candidates = list_candidates(history, question) if episodes is None else episodes
+        periods = EpisodeChooser(history, question, find_causes, write_causes).choose(candidates)
+        if periods is None:
+            periods = _guess(past, question, run)
+            if candidates and not find_causes(periods, question):
+                periods = history.frame_episodes(question, candidates[:1])
+        yield run(periods)
+
+
+def _guess(past: Past, question: Question, run: Callable[[Periods], Comparison]) -> Periods:
+    """Return the periods of a change that is no episode, such as one of logs or calls."""
+    # A step without a cause, such as the end of a warm-up, must not hide another change.
+    for guessed in guess_periods(past.source, past.history, question, past.history.data.end):
+        if find_first_cause(comparison := run(guessed), question):
+            break
+    if onset := _correct_onset(comparison, explain(comparison, question)):
+        window = Window(onset, guessed.window.end)
+        corrected = past.history.frame_guess(question, window, is_onset=True, since=guessed.since)
+        if find_first_cause(run(corrected), question):
+            return corrected
+    return guessed
 
 
 def find_first_cause(comparison: Comparison, question: Question) -> str | None:
@@ -108,7 +175,7 @@ def write_report(comparison: Comparison, question: Question) -> Report:
             comparison.count_requests(service, during=False) if baseline else None,
             comparison.count_requests(service),
         )
-        for service in _list_subjects(comparison, question, causes)
+        for service in _list_subjects(comparison, question, ranking, causes)
     ]
     doubts = [] if causes else [*list_doubts(ranking, question), *_list_doubts(impact, ranking)][:_MAX_IMPACTS]
     missing = [*doubts, *comparison.missing]
@@ -116,7 +183,7 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         missing.append(Gap("requests", "those whose clients gave up before they were late do not count as failed"))
     if explanation.elsewhere:
         missing.append(Gap("other services", f"{', '.join(explanation.elsewhere)} changed, outside of these requests"))
-    changes = [*comparison.attribution.facts.changes, *comparison.restarts]
+    changes = [*comparison.changes, *comparison.restarts]
     onset = periods.onset if causes or doubts else None
     events = [*(event for event in question.events if event.kind == "alert"), *list_events(changes)]
     if onset is not None:
@@ -127,11 +194,11 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         if cause.trace and cause.trace.error
     ]
     affected = {*ranking.affected, *(name for cause in causes if cause.share for name in cause.path)}
-    return Report(
+    report = Report(
         verdict=decide(causes, doubts),
         env=comparison.env,
         window=periods.window,
-        baseline=Window(baseline.start, baseline.end) if baseline else None,
+        baseline=span_baseline(periods, Window(baseline.start, baseline.end)) if baseline else None,
         onset=onset,
         impact=tuple(replace(row, charts=chart_requests(comparison, row.service)) for row in impact[:_MAX_IMPACTS]),
         causes=causes,
@@ -143,6 +210,7 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         nearby_changes=list_nearby(changes, causes, periods.window.start),
         searched=comparison.searched,
     )
+    return add_episodes(report, comparison.history, periods)
 
 
 def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding]) -> Cause:
@@ -154,6 +222,8 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     listed = [own[change.text] for change in cause.changes]
     shown = next((evidence for evidence in listed if evidence.spans), None)
     span = find_span(sample, shown) if shown else None
+    if cause.measure == "errors" or cause.changes[0].signal in {"errors", "no_answer"}:
+        span = find_error(sample, [item for item in own.values() if item.finding.part]) or span
     alike = [
         evidence
         for evidence in own.values()
@@ -178,22 +248,20 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     released = [trigger.service] if trigger and trigger.kind == "release" else []
     # A place is its own tag, and what does not answer has none.
     has_tags = kind not in {"node", "zone", "tenant"} and cause.changes[0].signal != "no_answer"
-    return add_action(
-        replace(
-            cause,
-            kind=kind,
-            path=path,
-            title=_choose_title(cause, own.values()),
-            trace=span or _find_effect(comparison, name) or find_request(sample, name),
-            log=find_log(sample, name, list(own.values()), span),
-            tags=find_tags(comparison.source, sample, name, alike, released) if has_tags else (),
-            charts=tuple(chart for item in listed[:_MAX_CHARTS] for chart in chart_finding(comparison, item.finding)),
-            statement=find_statement(sample, name, alike) if is_store else "",
-            client=load.client if load and is_store else "",
-            trigger=trigger,
-        ),
-        comparison.attribution.facts.changes,
+    cause = replace(
+        cause,
+        kind=kind,
+        path=path,
+        title=_choose_title(cause, own.values()),
+        trace=span or _find_effect(comparison, name) or find_request(sample, name),
+        log=find_log(sample, name, list(own.values()), span),
+        tags=find_tags(comparison.source, sample, name, alike, released) if has_tags else (),
+        charts=tuple(chart for item in listed[:_MAX_CHARTS] for chart in chart_finding(comparison, item.finding)),
+        statement=find_statement(sample, name, alike) if is_store else listed[0].finding.statement,
+        client=load.client if load and is_store else "",
+        trigger=trigger,
     )
+    return add_action(name_stores(cause, list_stores(sample)), comparison.changes)
 
 
 def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | None:
@@ -225,7 +293,7 @@ def _find_effect(comparison: Comparison, name: str) -> ExampleSpan | None:
     return None
 
 
-def _choose_title(cause: Cause, listed: Iterable[Evidence]) -> str:
+def _choose_title(cause: Cause, listed: Collection[Evidence]) -> str:
     """Return the title of the strongest change; for calls and logs, that of a similar one which says more."""
     best = cause.changes[0]
     for evidence in listed:
@@ -234,14 +302,15 @@ def _choose_title(cause: Cause, listed: Iterable[Evidence]) -> str:
             evidence.change.text == best.text or (similar and not evidence.change.suffers_from and not cause.share)
         ):
             return evidence.finding.title
-    return cause.title
+    return next((row.finding.step for row in listed if row.change.text == best.text and row.finding.step), cause.title)
 
 
-def _list_subjects(comparison: Comparison, question: Question, causes: Sequence[Cause]) -> list[str]:
+def _list_subjects(comparison: Comparison, question: Question, ranking: Ranking, causes: Sequence[Cause]) -> list[str]:
     """Return the services that lead to a cause and those in question; else where traces begin, the busiest first."""
     if causes or question.services:
         entries = [cause.path[0] for cause in causes if cause.path[0] not in comparison.attribution.kinds]
-        return list(dict.fromkeys([*question.services[:1], *entries, *question.services]))
+        suffering = [symptom.service for symptom in ranking.symptoms]
+        return list(dict.fromkeys([*suffering, *question.services[:1], *entries, *question.services]))
     rows = comparison.sample.rows(
         "SELECT service FROM requests GROUP BY ALL HAVING avg((parent IS NULL)::INT) > 0.5 "
         "ORDER BY round(sum(weight)) DESC, service"

@@ -44,7 +44,8 @@ UNION ALL SELECT 'message', * FROM sent;
 CREATE TABLE steps AS
 WITH events AS (
     SELECT 'request' AS population, request AS id, if(peer IS NULL, 'span', 'call') AS kind,
-        coalesce(peer, concat_ws(' on ', resource, store)) AS name, start_ns AS at_ns FROM spans WHERE NOT entry
+        coalesce(peer, concat_ws(' on ', if(store_kind = 'database', statement, resource), store)) AS name,
+        start_ns AS at_ns FROM spans WHERE NOT entry
     UNION ALL SELECT 'request', p.request, 'call', r.service, r.start_ns
     FROM requests r JOIN spans p ON p.id = r.parent WHERE p.peer IS NULL AND NOT r.queued AND r.service <> p.service
     UNION ALL SELECT 'request', id, 'status', status_code::VARCHAR, end_ns FROM requests
@@ -98,7 +99,7 @@ _KINDS: dict[str, tuple[Signal, str]] = {
 }
 _TITLES = {
     "consumer": "{name} does not process its messages",
-    "error": "{service} logs errors",
+    "error": "{service} logs errors: {name}",
     "outcome": "{service} reports {name} more often",
     "invalid": "{name} rejects the requests of {service} as invalid",
     "empty": "Empty results in {service}",
@@ -196,7 +197,19 @@ def _describe(shift: _Shift, score: float) -> Finding:
         "appears": shift.direction == "appears",
         "cap": math.inf if counted else 1,
     }
-    title = _TITLES.get(
-        step.kind, "{service} makes more calls" if counted and signal == "calls" and after > before else ""
-    )
-    return Finding(change, _OBSERVATIONS, parameters, step.name if signal == "logs" else "", title.format_map(fields))
+    title = _TITLES.get(step.kind, "").format_map(fields)
+    if counted and signal == "calls" and after > before:
+        title = f"{step.service} makes more calls: {step.name}"
+    pattern = step.name if signal == "logs" else ""
+    return Finding(change, _OBSERVATIONS, parameters, pattern, title, step=name_step(change, step.name))
+
+
+def name_step(change: Change, name: str) -> str:
+    """Return the title of a call or a log line that has become more or less frequent."""
+    if not change.before:
+        habit = "now {}"
+    elif not change.after:
+        habit = "no longer {}"
+    else:
+        habit = "{} more often" if change.after > change.before else "{} less often"
+    return f"{change.service} {habit.format('logs a line' if change.signal == 'logs' else 'makes a call')}: {name}"

@@ -33,7 +33,8 @@ _STORE_CONNECTION = r"(?i)(\S| - )*([.-]| - )(connect|dial|acquire|getConnection
 
 The Agent takes their names for statements: `pg-pool.connect` becomes `pg - pool.connect`, `redis.dial` `REDIS.DIAL`.
 """
-_MAX_STATEMENT_LENGTH = 200
+_LONG_STATEMENT = 160
+_MAX_STATEMENT_LENGTH = 300
 _LITERAL = r"''(?:[^''\\]|\\.|'''')*(?:''|$)|\$\$.*?\$\$|\b0x[0-9a-f]+|(^|[^\w$])\d[\d.]*\b|(:\s*)\x22[^\x22]*\x22"
 
 IS_OUTGOING = "kind IN ('client', 'producer')"
@@ -45,11 +46,30 @@ call, it may be a service whose requests have no span.
 """
 CONNECTS = f"(regexp_full_match(name, '{_CONNECTION}') OR regexp_full_match(resource, '{_CONNECTION}')) IS true"
 """SQL for the spans that only look up a name, open a connection or wait for one."""
-STATEMENT = rf"""left(trim(regexp_replace(regexp_replace(regexp_replace(
+_WITHOUT_VALUES = rf"""trim(regexp_replace(regexp_replace(regexp_replace(
     CASE WHEN system IN {_CACHES} THEN regexp_replace(trim(statement), '(?s)\s.*', ' ?')
         WHEN system IN ('mysql', 'mariadb') THEN replace(statement, '"', '''') ELSE statement END,
-    '(?is){_LITERAL}', '\1\2?', 'g'), '(?s)(/\*.*?\*/|\s)+', ' ', 'g'), '\?(, ?\?)+', '?', 'g')),
-    {_MAX_STATEMENT_LENGTH})"""
+    '(?is){_LITERAL}', '\1\2?', 'g'), '(?s)(/\*.*?\*/|\s)+', ' ', 'g'), '\?(, ?\?)+', '?', 'g'))"""
+_COLUMN = r"[\w.\x22`\[\]%$?]+( \. [\w\x22`]+)?( AS [\w\x22`]+)?"
+_SHORTENINGS = {
+    # The first of many columns stands for all.
+    rf"(?i)((?:SELECT|DISTINCT|BY|RETURNING|,) |\( ?)({_COLUMN})( ?, ?{_COLUMN}){{3,}}": r"\1\2, …",
+    r"(?i) ON \([^()]*\)": "",
+    r"[\x22`]\w+[\x22`]\.([\x22`]\w+[\x22`] (=|<|>|IN|IS|ASC|DESC))": r"\1",
+}
+"""What an ORM's statement can lose, as long as it is too long. Its tables stay."""
+
+
+def _shorten(statement: str) -> str:
+    """Return SQL that shortens a statement step by step. A list of one lets a lambda name each step's text."""
+    steps = f"[{statement}]"
+    for pattern, replacement in _SHORTENINGS.items():
+        shortened = f"regexp_replace(text, '{pattern}', '{replacement}', 'g')"
+        steps = f"list_transform({steps}, lambda text: if(length(text) > {_LONG_STATEMENT}, {shortened}, text))"
+    return f"left({steps}[1], {_MAX_STATEMENT_LENGTH})"
+
+
+STATEMENT = _shorten(_WITHOUT_VALUES)
 """SQL for the `statement` of a `system` without literals and comments. Of a cache's, only the command remains."""
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Chart, Unit
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.spans.duckdb_tables import MS, Database
+from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 from sightline_investigation.spans.periods import MINUTE
 from sightline_investigation.spans.sample import select_period
 
@@ -20,7 +20,7 @@ _CORRECTED = "FROM spans WHERE entry AND service = $service AND error <> reporte
 
 def chart_requests(comparison: Comparison, service: str) -> tuple[Chart, ...]:
     """Return the rate, the errors and the duration of a service's requests."""
-    table = f"(FROM input_spans WHERE entry AND service = $service AND {select_period('start_ns')})"
+    table = f"(FROM input_spans WHERE entry AND service = $service AND {IN_ENV} AND start_ns < $end)"
     lines: list[tuple[str, Unit, str]] = [
         ("Requests", "per_second", "count(*) * 1e9 / $step"),
         ("Failed requests", "ratio", "avg(error::INT)"),

@@ -3,8 +3,9 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from sightline_investigation.change_events import list_changed, list_searched, merge_changes
-from sightline_investigation.model import Change, ChangeEvent, Gap, Question, Requests
+from sightline_investigation.change_events import list_changed, list_searched, list_suspects, merge_changes
+from sightline_investigation.history import History, Periods
+from sightline_investigation.model import Change, ChangeEvent, Gap, Question, Requests, Window
 from sightline_investigation.ranking import HIGH_ERROR_RATIO, MAX_SCORE, MIN_SCORE, Ranking
 from sightline_investigation.resource_usage import compare_usage
 from sightline_investigation.spans import services
@@ -18,10 +19,10 @@ from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.instances import find_restarts
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.parts import compare_parts, split_work
-from sightline_investigation.spans.periods import Periods
-from sightline_investigation.spans.precedence import Evidence, weigh
-from sightline_investigation.spans.sample import Totals, list_calls, load_sample
+from sightline_investigation.spans.precedence import Evidence, normalize_route, weigh
+from sightline_investigation.spans.sample import Totals, leave_out, list_calls, load_sample
 from sightline_investigation.spans.seen_changes import SEARCHED, find_new_values, find_surges
+from sightline_investigation.triggers import REPORT_DELAY_MS
 
 COMMON_SLOWDOWN = 2
 """If most services are slower by this factor, they share a cause that no span shows."""
@@ -53,13 +54,14 @@ class Comparison:
     """All changes of an environment. Its databases are open inside `analysis.compare`.
 
     `has_baseline` is false if there is none, or if it has the failures of the alert, too. `searched` says where
-    changes were looked for. `explanations` keeps the answers so far. `restarts` are apart from the other changes: a
-    crash looks the same, so they do not decide whose a fault is.
+    `changes` were looked for; they include those after the window. `explanations` keeps the answers so far. `restarts`
+    are apart from the other changes: a crash looks the same, so they do not decide whose a fault is.
     """
 
     source: Database
     sample: Database
     env: str
+    history: History
     periods: Periods
     window_s: float
     coverage: Mapping[bool, services.Coverage]
@@ -70,13 +72,14 @@ class Comparison:
     attribution: Attribution
     has_baseline: bool
     searched: tuple[str, ...]
+    changes: Sequence[ChangeEvent]
     explanations: dict[Question, Explanation] = field(default_factory=dict)
     restarts: Sequence[ChangeEvent] = ()
 
     @property
     def changed(self) -> set[str]:
         """The services that have a new version, flag or setting, whenever the fault began."""
-        return list_changed(self.attribution.facts.changes)
+        return list_changed(change for change in self.changes if change.at < self.periods.window.end + REPORT_DELAY_MS)
 
     def count_requests(self, service: str, *, during: bool = True) -> Requests:
         """Return all requests of a service in the window, or in the baseline."""
@@ -89,10 +92,12 @@ class Comparison:
 
 
 def compare_periods(
-    source: Database, sample: Database, question: Question, periods: Periods, gaps: list[Gap], *, live: bool
+    source: Database, sample: Database, question: Question, history: History, periods: Periods, *, live: bool
 ) -> Comparison:
-    """Fill the empty database `sample` from `source`, and compare the periods. `gaps` is extended."""
+    """Fill the empty database `sample` from `source`, and compare the periods."""
     window, env = periods.window, source.parameters["env"]
+    gaps = []
+    leave_out(source, periods.left_out)
     totals = load_sample(source, sample, live=live)
     logged = load_logs(source, sample)
     usages = services.read_usage(source)
@@ -112,7 +117,7 @@ def compare_periods(
     if baseline := coverage.get(False):
         findings += compare_untraced_logs(sample, baseline.seconds, window_s)
         findings += services.compare_traffic(
-            sample, totals, baseline.seconds, window_s, window.start, surge_score=surge_score
+            sample, totals, baseline.seconds, window_s, _find_healthy_end(periods), surge_score=surge_score
         )
     is_ongoing = question.symptom == "errors" and not _names_cause(findings)
     if is_ongoing:
@@ -123,11 +128,14 @@ def compare_periods(
             gaps.append(Gap("baseline", "the errors are too few or too old to show a change; this is where they begin"))
     if baseline or question.symptom == "latency":
         findings = _add_small_rises(sample, findings, is_common=slowdown >= COMMON_SLOWDOWN)
-    seen = list(find_new_values(source, window))
+    findings = _prefer_new_routes(findings, periods)
+    until = max(window.end, history.data.end)
+    seen = list(find_new_values(source, periods, until))
     if baseline:
         seen += find_surges(sample, totals, baseline.seconds, window_s)
-    changes = merge_changes(question, seen, env, window)
-    releases = [change for change in changes if change.kind == "release" and (change.service, True) in totals]
+    changes = merge_changes(question, seen, env, Window(window.start, until))
+    suspects = list_suspects(changes, periods)
+    releases = [change for change in suspects if change.kind == "release" and (change.service, True) in totals]
     findings += [_measure_release(sample, release) for release in releases]
 
     measured = {side for usage in usages for side, values in ((False, usage.before), (True, usage.after)) if values}
@@ -136,12 +144,13 @@ def compare_periods(
     if slowdown >= COMMON_SLOWDOWN:
         gaps.append(Gap("hosts", f"most services are {slowdown:.1f} times slower; check what they share"))
     calls = list_calls(sample)
-    attribution = attribute(sample, read_facts(sample, findings, changes, window), findings, calls, window_s)
+    attribution = attribute(sample, read_facts(sample, findings, suspects, window), findings, calls, window_s)
     evidence = weigh(sample, attribution.findings, calls)
     return Comparison(
         source,
         sample,
         env,
+        history,
         periods,
         window_s,
         coverage,
@@ -152,8 +161,21 @@ def compare_periods(
         attribution,
         bool(baseline) and not is_ongoing,
         list_searched(question, SEARCHED),
+        changes,
         restarts=list(find_restarts(sample, window, changes)),
     )
+
+
+def _find_healthy_end(periods: Periods) -> int:
+    return max((part.end for part in periods.healthy), default=periods.window.start)
+
+
+def _prefer_new_routes(findings: Sequence[Finding], periods: Periods) -> list[Finding]:
+    """Return, of a part that an earlier fault has spoilt too, only the findings on the routes of the new one."""
+    routes = {normalize_route(route) for _, route in periods.routes} if periods.earlier else set()
+    new = [finding for finding in findings if finding.is_clear and normalize_route(finding.change.operation) in routes]
+    parts = {finding.part for finding in new} - {None}
+    return [finding for finding in findings if finding.part not in parts or finding in new]
 
 
 def _add_small_rises(sample: Database, findings: Sequence[Finding], *, is_common: bool) -> list[Finding]:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_investigation.actions import INSTANCE
+from sightline_investigation.error_texts import VALUES
 from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.duckdb_tables import MS, Database
@@ -27,6 +28,19 @@ _TIE_DIGITS = 1  # differences that round alike are within chance, so `_PREFERRE
 _MAX_VALUE_LENGTH = 253  # longer values are statements or payloads rather than names
 _TRACE_ID = "printf('%016x%016x', coalesce(trace_hi, 0), trace_lo)"
 _IDS = "(SELECT unnest(from_json($ids, '[\"INTEGER\"]')))"
+_MOST_FREQUENT_ERROR = rf"""
+WITH errors AS (
+    SELECT id, request, entry, during, service, regexp_replace(message, '{VALUES}', '', 'g') AS text FROM spans
+    -- A status alone says less than any other error.
+    WHERE error AND NOT regexp_full_match(message, '(?i)(\W|\d|http|error|exception|status|code|internal|server)*'))
+SELECT min(id) FROM errors
+WHERE during AND (id IN {_IDS} OR id IN (SELECT request FROM spans WHERE id IN {_IDS})) GROUP BY service, text
+-- Of equally frequent ones, that of a call is nearer to the origin.
+ORDER BY count(DISTINCT request) - (SELECT count(DISTINCT request) FROM errors usual
+        WHERE NOT usual.during AND usual.service = errors.service AND usual.text = errors.text)
+    * (SELECT count_if(during) / greatest(count_if(NOT during), 1) FROM requests) DESC, bool_and(entry), min(id)
+LIMIT 1
+"""
 _IGNORED = re.compile(
     r"^(_|error|exception|events|links|otel\.|sightline\.fault|(service\.)?version$)|status|response|route|endpoint|url_rule"
 )
@@ -41,6 +55,12 @@ def find_span(sample: Database, evidence: Evidence, *, latest: bool = False) -> 
     """Return the first span of the most frequent kind among the bad ones, or the latest of all."""
     order = "id DESC" if latest else "count(*) OVER (PARTITION BY service, resource) DESC, id"
     return _select_span(sample, f"id IN {_IDS} ORDER BY {order}", ids=json.dumps(evidence.spans))
+
+
+def find_error(sample: Database, listed: Sequence[Evidence]) -> ExampleSpan | None:
+    """Return the first span with the most frequent new error, among the bad spans and their requests."""
+    spans = json.dumps([span for evidence in listed for span in evidence.spans])
+    return _select_span(sample, f"id = ({_MOST_FREQUENT_ERROR})", ids=spans)
 
 
 def find_request(sample: Database, service: str) -> ExampleSpan | None:

@@ -3,13 +3,13 @@
 from collections.abc import Collection
 from dataclasses import replace
 
-from sightline_investigation.model import Change, Question
-from sightline_investigation.ranking import MIN_SCORE, Division, Share, find_paths, rank
+from sightline_investigation.model import Change, Question, Symptom
+from sightline_investigation.ranking import MIN_SCORE, Division, Share, find_paths, is_silent_without_stall, rank
 from sightline_investigation.spans.comparison import Comparison, Explanation
 from sightline_investigation.spans.facts import Origin
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, score_rates
-from sightline_investigation.spans.precedence import normalize_route
-from sightline_investigation.spans.symptoms import find_rises
+from sightline_investigation.spans.precedence import Evidence, normalize_route
+from sightline_investigation.spans.symptoms import Rise, find_rises
 
 _USUAL_TRAFFIC = (0.6, 2)
 """Outside of these multiples of its usual requests, a service's callers may be the cause."""
@@ -38,11 +38,30 @@ def _explain(comparison: Comparison, question: Question) -> Explanation:
             change = replace(origin.finding.change, score=round(score, 3))
             shares.append(Share(change, rise.symptom.measure, rise.fractions[part], certain, origin.trigger))
     changes = _select_changes(comparison, question, {share.change.service for share in shares})
-    division = Division(tuple(rise.symptom for rise in rises), tuple(shares))
+    served = {service for service, during in comparison.totals if not during}
+    requests = {
+        name: (comparison.count_requests(name, during=False), comparison.count_requests(name)) for name in served
+    }
+    symptoms = tuple(_count_exactly(comparison, rise) for rise in rises)
+    is_silent = is_silent_without_stall(question.services, requests)
+    division = Division(symptoms, tuple(shares), is_silent, comparison.periods.earlier)
     changed = {item.change.service for item in comparison.evidence if item.change.score >= MIN_SCORE}
     elsewhere = sorted(changed - {change.service for change in changes})
     ranking = rank(changes, comparison.calls, question, division, comparison.changed)
     return Explanation(ranking, findings, elsewhere)
+
+
+def _count_exactly(comparison: Comparison, rise: Rise) -> Symptom:
+    """Return a symptom with the figures of all spans instead of the sample's, as the impact has them."""
+    symptom = rise.symptom
+    after = comparison.count_requests(symptom.service)
+    if not rise.is_total or not after.count:
+        return symptom
+    before = comparison.count_requests(symptom.service, during=False)
+    if symptom.measure == "latency":
+        return replace(symptom, before=before.latency_ms, after=after.latency_ms or 0)
+    usual = before.errors / before.count if before.count else None
+    return replace(symptom, before=usual, after=after.errors / after.count)
 
 
 def _follow_answer(comparison: Comparison, origin: Origin) -> Origin:
@@ -72,10 +91,13 @@ def _select_changes(comparison: Comparison, question: Question, owners: Collecti
     listed = comparison.evidence
     routes = {(service, normalize_route(question.route)) for service in question.services if question.route}
     on_route = any(routes & evidence.routes for evidence in listed)
+    affected = {(service, normalize_route(route)) for service, route in comparison.periods.routes}
     changes = []
     for evidence in listed:
         change, score = evidence.change, evidence.change.score
-        if on_route and evidence.routes and not routes & evidence.routes:
+        if evidence.finding.step and affected and not _is_on_path(evidence, affected, comparison):
+            score = min(score, SUPPORTING_SCORE)
+        elif on_route and evidence.routes and not routes & evidence.routes:
             score = min(score, MIN_SCORE)
         elif change.signal in _OTHER_SYMPTOM[question.symptom]:
             score = min(score, (score + MIN_SCORE) / 2)
@@ -90,6 +112,13 @@ def _select_changes(comparison: Comparison, question: Question, owners: Collecti
         new = {service for service, _ in comparison.totals if known} - find_paths(calls, known).keys()
         related |= {change.service for change in changes} - new
     return [change for change in changes if change.service in related]
+
+
+def _is_on_path(evidence: Evidence, affected: set[tuple[str, str]], comparison: Comparison) -> bool:
+    """Return whether a changed step is in the traces of the affected routes. An untraced line has only a service."""
+    if evidence.routes:
+        return bool(affected & evidence.routes)
+    return evidence.change.service in find_paths(comparison.calls, {service for service, _ in affected})
 
 
 def _has_other_traffic(comparison: Comparison, service: str) -> bool:

@@ -45,6 +45,8 @@ class Finding:
         title: says more than the title of the signal.
         part: what grew, if it can have a share of a symptom.
         clarity: the score of its evidence alone, where that of the change is limited by its size.
+        step: the title of a changed call or log line that is no harm by itself.
+        statement: the query that is repeated.
     """
 
     change: Change
@@ -54,6 +56,8 @@ class Finding:
     title: str = ""
     part: Part | None = None
     clarity: float = 0
+    step: str = ""
+    statement: str = ""
 
     @property
     def is_clear(self) -> bool:

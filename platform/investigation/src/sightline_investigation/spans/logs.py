@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from sightline_core.log_status import ERROR_STATUSES
 from sightline_investigation.model import Change
+from sightline_investigation.spans.behaviour_changes import name_step
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.sample import select_period, select_window
@@ -84,4 +85,4 @@ def compare_untraced_logs(sample: Database, before_s: float, after_s: float) -> 
             )
             score = min(score if severity else score * _INFO_WEIGHT, _MAX_SCORES[severity])
             change = Change(service, "logs", f'log lines "{pattern}"', usual, now, "per_second", score)
-            yield Finding(change, pattern=pattern)
+            yield Finding(change, pattern=pattern, step=name_step(change, pattern))

@@ -22,6 +22,7 @@ from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Pa
 
 _MIN_MULTIPLE = 1.5
 """The calls of a request vary with its input, so a smaller rise is no change of behaviour."""
+_MIN_N_PLUS_ONE = 5
 IS_UNNAMED = "regexp_full_match(operation, '(HTTP )?[A-Z]* ?(/?[*]+)?')"
 """SQL for the requests of a proxy, which have one name for all routes. Only their calls tell the routes apart."""
 _BUILD = f"""
@@ -81,7 +82,7 @@ WHERE service = $service AND callee = $callee
 _REPEATED = f"""
 SELECT service, callee, operation, shape, any_value(usual_calls), any_value(calls), count(*), count(DISTINCT trace),
     (SELECT count(*) FROM requests r WHERE r.service = w.service AND r.operation = w.operation AND NOT r.during),
-    (SELECT coalesce(statement, resource) FROM spans s WHERE s.id = min(w.id))
+    (SELECT [coalesce(statement, resource), store_kind] FROM spans s WHERE s.id = min(w.id))
 FROM work w WHERE during AND calls >= {_MIN_MULTIPLE} * usual_calls GROUP BY service, callee, operation, shape
 QUALIFY row_number() OVER (PARTITION BY service, callee ORDER BY sum(repeated_ms * weight) DESC, shape) = 1
 ORDER BY service, callee
@@ -123,6 +124,13 @@ def measure_rise(before: ArrayLike, after: ArrayLike) -> Rise:
     return Rise(slow_ms, score_shares(earlier, known, count, values.size))
 
 
+def name_repeats(service: str, call: str, times: float, *, is_query: bool) -> str:
+    """Return the title of a call that a request makes more often."""
+    if is_query and times >= _MIN_N_PLUS_ONE:
+        return f"N+1 in {service}, which runs one query {times:.0f} times a request: {call}"
+    return f"{service} {'runs a query more often' if is_query else 'makes more calls'}: {call}"
+
+
 def compare_parts(sample: Database) -> Iterator[Finding]:
     """Yield the parts that take more time or are repeated more often, however small the rise is.
 
@@ -137,16 +145,19 @@ def compare_parts(sample: Database) -> Iterator[Finding]:
             change = Change(callee or service, signal, f"mean {text}", usual_ms, now_ms, "ms", SUPPORTING_SCORE)
             parameters = {"service": service, "callee": callee, "slow_ms": rise.slow_ms}
             yield Finding(change, _SLOW, parameters, part=Part("time", service, callee), clarity=rise.score)
-    for service, callee, operation, shape, usual, now, count, traces, known, name in sample.rows(_REPEATED):
+    for service, callee, operation, shape, usual, now, count, traces, known, (name, kind) in sample.rows(_REPEATED):
         # The calls of a trace are not independent.
         score = score_rates(usual * known * traces / count, known, traces, count / now)
         if score >= SUPPORTING_SCORE:
-            text = f"calls of {callee or name} in {operation}"
+            call = name if kind or not callee else callee
+            text = f"calls of {call} on {callee} in {operation}" if kind else f"calls of {call} in {operation}"
+            is_query = kind == "database"
             yield Finding(
                 Change(service, "calls", text, usual, now, "per_request", SUPPORTING_SCORE, operation),
                 _CALLS,
                 {"service": service, "operation": operation, "shape": shape, "usual": usual},
-                title=f"{service} makes more calls",
+                title=name_repeats(service, call, now, is_query=is_query),
+                statement=name if is_query else "",
                 part=Part("repeats", service, callee),
                 clarity=score,
             )

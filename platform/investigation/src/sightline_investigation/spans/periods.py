@@ -1,9 +1,8 @@
-"""Chooses the environment, the window and its baseline."""
+"""Chooses the environment, and searches for the onset of changes that are too small for an episode."""
 
 import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
 from itertools import groupby
 
 import numpy as np
@@ -12,19 +11,19 @@ from numpy.typing import NDArray
 from sightline_core.errors import SightlineError
 from sightline_core.log_status import ERROR_STATUSES
 from sightline_core.suggestions import did_you_mean
+from sightline_investigation.history import BASELINE_MS, History, Periods
 from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
+from sightline_investigation.spans.activity import MAX_ALERT_AGE, find_first_span
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 
 MINUTE = 60_000
-BASELINE = 60 * MINUTE  # enough requests to compare with, at much the same time of day
 DEFAULT_WINDOW = 15 * MINUTE  # without an onset: a longer window would dilute a fresh fault
 EXPORT_DELAY = 10_000
 """The newest spans are still on their way."""
 _LOOK_BACK = (240 * MINUTE, 60 * MINUTE, 15 * MINUTE, 5 * MINUTE, 2 * MINUTE)
 """The ranges in which an onset is sought: long ones find old steps, and short ones place new steps exactly."""
 _ALERT_DELAY = 5 * MINUTE  # a monitor fires after its evaluation window, which is commonly this long
-_MAX_ALERT_AGE = 24 * 60 * MINUTE  # an alert that has fired for days must not hide the newest one
 _MIN_HALVED = 2 * MINUTE  # of data before an alert: half of less is too short for a baseline
 _MIN_STEP = 2000  # milliseconds: shorter slots hold too few requests
 _MAX_STEPS = 1800  # slots per service, to bound time and memory
@@ -53,15 +52,6 @@ ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests)
 """
 
 
-@dataclass(frozen=True, slots=True)
-class Periods:
-    """The window, and the start of the baseline that precedes it."""
-
-    since: int
-    window: Window
-    onset: int | None = None
-
-
 def choose_env(source: Database, question: Question, end: int) -> tuple[str, tuple[Gap, ...]]:
     """Return the environment that was asked for, else the busiest one and a gap that names the others.
 
@@ -71,7 +61,7 @@ def choose_env(source: Database, question: Question, end: int) -> tuple[str, tup
     rows = source.rows(
         "SELECT coalesce(env, ''), service, count_if(NOT reference AND start_ns BETWEEN $start AND $end) "
         "FROM input_spans GROUP BY ALL",
-        start=((question.start or end) - BASELINE) * MS,
+        start=((question.start or end) - BASELINE_MS) * MS,
         end=end * MS,
     )
     if rows and not any(event.kind == "alert" for event in question.events):
@@ -96,19 +86,11 @@ def _require(noun: str, names: Sequence[str], known: Collection[str]) -> None:
             raise SightlineError(f"no spans of the {noun} `{name}`", help=f"did you mean `{near}`?" if near else hint)
 
 
-def propose_periods(source: Database, question: Question, end: int) -> Iterator[Periods]:
-    """Yield the window that was asked for; else those from an onset, and a recent one."""
-    if question.start is not None:
-        yield Periods(question.start - BASELINE, Window(question.start, end))
-        return
+def guess_periods(source: Database, history: History, question: Question, end: int) -> Iterator[Periods]:
+    """Yield the windows of a change that is too small for an episode: those from an onset, and a recent one."""
     alerted = max((event.at for event in question.events if event.kind == "alert" and event.at <= end), default=None)
-    anchor = end if alerted is None else max(alerted, end - _MAX_ALERT_AGE)
-    ((first, has_reference),) = source.rows(
-        f"SELECT min(start_ns) FILTER (NOT reference) // {MS}, bool_or(reference) FROM input_spans "
-        f"WHERE {IN_ENV} AND (reference OR start_ns >= $start AND start_ns < $end)",
-        start=(anchor - _LOOK_BACK[0]) * MS,
-        end=end * MS,
-    )
+    anchor = end if alerted is None else max(alerted, end - MAX_ALERT_AGE)
+    first, has_reference = find_first_span(source, Window(anchor - _LOOK_BACK[0], end))
     if first is None:
         yield Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
         return
@@ -116,13 +98,14 @@ def propose_periods(source: Database, question: Question, end: int) -> Iterator[
     onsets = (_find_onset(source, Window(first, end), at, question.services) for at in dict.fromkeys((anchor, end)))
     for (since, onset), _ in groupby(filter(None, onsets)):
         # A given baseline is known to be healthy; the time before a step is not.
-        yield Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
+        healthy = onset if has_reference else max(since, onset - BASELINE_MS)
+        yield history.frame_guess(question, Window(onset, end), is_onset=True, since=healthy)
     start = first if has_reference else max(end - DEFAULT_WINDOW, (first + end) // 2)
     if alerted is not None:
         if anchor < start:
-            yield Periods(start - BASELINE, Window(start, end))
+            yield history.frame_guess(question, Window(start, end), is_onset=False)
         start = max(anchor - _ALERT_DELAY, (first + anchor) // 2 if anchor - first > _MIN_HALVED else first)
-    yield Periods(start - BASELINE, Window(start, end))
+    yield history.frame_guess(question, Window(start, end), is_onset=False)
 
 
 def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[str]) -> tuple[int, int] | None:

@@ -8,6 +8,7 @@ The table `spans` has, besides the columns of the input:
 - `request`, `operation`: the ID and the resource of the span with which its service was entered;
 - `peer`, `called`: the service or address that it calls, and the operation that answered;
 - `store`, `store_kind`, `statement`: the database, cache or queue that it calls, unless that is embedded;
+  `system` and `database` are its product and name;
 - `address`, `role`: as in `calls`. The parts of a call are left out, so their time is the call's own;
 - `alias`: the service under which ddtrace sent it, if that is not the one that made the call;
 - `pod`, `node`, `zone`: where it ran; `tenant`: its own, else the first of its trace;
@@ -17,11 +18,14 @@ The table `spans` has, besides the columns of the input:
 `completion` then corrects `error` and `status_code`.
 """
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
+from sightline_investigation.model import Window
 from sightline_investigation.spans import calls, peers
 from sightline_investigation.spans.completion import complete_spans
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
+from sightline_investigation.stores import name_store
 
 MAX_SPANS = 40_000
 """Of the window, and of the baseline. Quiet services and failed spans add up to `_EXTRA_TRACES` each."""
@@ -41,7 +45,7 @@ _MIN_COVERED = 0.8
 """The share of a call that a handler's span must cover. It may end when the answer begins to arrive."""
 _MIN_ANSWERED = 0.9
 """If one service answered this share of the calls with a name, the calls without an answer were meant for it, too."""
-_MAX_RESOURCE_LENGTH = 1000
+_MAX_RESOURCE_LENGTH = 5000  # as in Datadog: an ORM's list of columns comes before the tables
 _MARGIN_NS = 60_000 * MS
 _DRAW = "(hash(trace_lo) % 1000003 / 1000003)"
 _AROUND = f"(reference OR start_ns >= $since - {_MARGIN_NS} AND start_ns < $end + {_MARGIN_NS})"
@@ -49,8 +53,14 @@ _ID = r"\b([0-9a-fA-F-]{16,}|[0-9]+)\b"
 
 
 def select_period(column: str) -> str:
-    """Return SQL for the rows of window and baseline."""
-    return f"{IN_ENV} AND (reference OR {column} >= $since AND {column} < $end)"
+    """Return SQL for the rows of window and baseline. It needs `leave_out`."""
+    return f"{IN_ENV} AND (reference OR {column} >= $since AND {column} < $end AND NOT is_left_out({column}))"
+
+
+def leave_out(source: Database, parts: Iterable[Window]) -> None:
+    """Make these times no part of the baseline."""
+    conditions = (f"at_ns >= {part.start * MS:d} AND at_ns < {part.end * MS:d}" for part in parts)
+    source.rows(f"CREATE OR REPLACE TEMP MACRO is_left_out(at_ns) AS {' OR '.join(conditions) or 'false'}")
 
 
 def select_window(column: str) -> str:
@@ -122,7 +132,7 @@ entries AS (
 found AS (
     SELECT *, coalesce(target.statement, full_resource, label) AS statement
     FROM ({calls.find_calls("named", "entries")}))
-SELECT id, role, if({calls.IS_RENAMED}, service, NULL) AS alias, system, address,
+SELECT id, role, if({calls.IS_RENAMED}, service, NULL) AS alias, system, address, target.database_name AS database,
     coalesce(peer_name, if(type = 'http', NULL, alias)) AS peer_name,
     nullif(answer.service, service) AS answered,
     answer.resource AS called,
@@ -190,7 +200,7 @@ by_rpc AS (SELECT rpc, min(answered) AS known FROM joined GROUP BY ALL HAVING mi
 by_name AS (
     SELECT service, operation, resource, address, min(answered) AS known FROM joined GROUP BY ALL
     HAVING min(answered) = max(answered) AND avg((answered IS NOT NULL)::INT) FILTER (NOT during) > {_MIN_ANSWERED})
-SELECT s.* EXCLUDE (peer_name, system, answered, parent_id, rpc) REPLACE (r.during AS during),
+SELECT s.* EXCLUDE (peer_name, answered, parent_id, rpc) REPLACE (r.during AS during),
     coalesce(answered, CASE WHEN children = 0 AND s.system IS NULL
         THEN nullif(coalesce(a.known, n.known, m.known, s.peer_name), s.service) END) AS peer,
     coalesce({_DRAW.replace("trace_lo", "s.trace_lo")} < rate, false) AS counted
@@ -226,6 +236,15 @@ def load_sample(source: Database, sample: Database, *, live: bool = False) -> di
         failed, left, refused = (min(max(round(count), 0), requests) for count in (errors + added, abandoned, refused))
         totals[service, during] = Totals(spans, requests, failed, latency_ms, left, refused)
     return totals
+
+
+def list_stores(sample: Database) -> dict[str, str]:
+    """Return what to call each store. Of several databases at one address, none is named."""
+    rows = sample.rows(
+        "SELECT store, min(system), CASE WHEN min(database) = max(database) THEN min(database) END FROM spans "
+        "WHERE store IS NOT NULL AND system IS NOT NULL AND store NOT IN (SELECT service FROM requests) GROUP BY ALL"
+    )
+    return {row[0]: name_store(*row) for row in rows}
 
 
 def list_calls(sample: Database) -> frozenset[tuple[str, str]]:

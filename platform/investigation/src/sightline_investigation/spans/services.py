@@ -37,7 +37,8 @@ def measure_coverage(source: Database, table: str, column: str) -> dict[bool, Co
     """Return the coverage by `during`. A pause is long beyond a minute and ten times the usual gap."""
     rows = source.rows(
         f"SELECT during, min(second) * 1000, max(second) * 1000 + 1000, "
-        f"coalesce(sum(gap) FILTER (gap <= greatest({_MAX_PAUSE_S}, {_MAX_PAUSE_GAPS} * usual)), 0) + 1 "
+        f"coalesce(sum(gap) FILTER (gap <= greatest({_MAX_PAUSE_S}, {_MAX_PAUSE_GAPS} * usual) "
+        "AND NOT is_left_out((2 * second - gap + 1) * 500000000)), 0) + 1 "
         "FROM (SELECT *, median(gap) OVER (PARTITION BY during) AS usual "
         "FROM (SELECT *, second - lag(second) OVER (PARTITION BY during ORDER BY second) AS gap "
         f"FROM (SELECT DISTINCT {select_window(column)} AS during, {column} // 1000000000 AS second FROM {table} "

@@ -1,13 +1,12 @@
 """Measures the failures and latency of the requests in question, and divides their rise among the parts."""
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
-from sightline_core.quantities import join_names
 from sightline_investigation.model import Measure, Question, Symptom
 from sightline_investigation.ranking import MIN_SCORE, MIN_SHARE
 from sightline_investigation.spans.duckdb_tables import MS, Database
@@ -23,6 +22,8 @@ _MIN_CERTAIN_RISE = 0.1
 """A smaller rise counts if an alert says that it matters, or a strong change shows where it comes from."""
 _MIN_TAIL_FACTOR = 2
 """A few requests are a symptom if they add this multiple of the usual duration, whatever the mean does."""
+_MIN_OF_WORST = 0.2
+"""Retries multiply the failures of a callee, so a caller with this share of them may have them all."""
 _MIN_TAIL = 10
 """The fewest requests by which a percentile is divided."""
 _ASKED = f"""
@@ -59,12 +60,21 @@ SELECT w.service, callee, sum(amount) FROM chain c JOIN origins USING (id) JOIN 
 """
 _FAILURE_TOTALS = """
 SELECT coalesce(sum(weight * scale) FILTER (error AND NOT during), 0),
-    weighted_avg(if(during, NULL, error::INT), weight), coalesce(sum(weight) FILTER (error AND during), 0),
+    coalesce(sum(weight) FILTER (error AND during), 0),
     coalesce(sum(weight) FILTER (NOT during), 0), coalesce(sum(weight) FILTER (during), 0), count_if(error AND during)
 FROM asked JOIN routes USING (service, route)
 """
+_SUBJECTS = """
+WITH callers AS (SELECT service, list(DISTINCT calling) AS callers FROM requests GROUP BY ALL)
+SELECT service, coalesce(any_value(callers), []), coalesce(sum(weight * error::INT) FILTER (during), 0)
+        - coalesce(sum(weight * scale * error::INT) FILTER (NOT during), 0) * $changed,
+    coalesce(sum(weight * (ms - coalesce(usual_ms, if($changed, ms, 0)))) FILTER (during AND route <> ''), 0),
+    weighted_avg(if(during, NULL, error::INT), weight), weighted_avg(if(during, error::INT, NULL), weight),
+    bool_or(route = '')
+FROM asked JOIN routes USING (service, route) LEFT JOIN callers USING (service) GROUP BY service ORDER BY service
+"""
 _DURATIONS = """
-SELECT coalesce(list(ms) FILTER (NOT during), []), coalesce(list(usual_ms) FILTER (NOT during), []),
+SELECT service, coalesce(list(ms) FILTER (NOT during), []), coalesce(list(usual_ms) FILTER (NOT during), []),
     list(ms ORDER BY id) FILTER (during), list(coalesce(usual_ms, 0)) FILTER (during),
     list(weight ORDER BY id) FILTER (during),
     coalesce(list(weight) FILTER (NOT during), [])
@@ -82,6 +92,18 @@ SELECT service, callee, sum(reach * extra_ms), sum(reach * repeated_ms) FROM rea
 """
 
 
+class _Subject(NamedTuple):
+    """A service in question: its additional failures and time, and its shares of failures in baseline and window."""
+
+    service: str
+    callers: list[str | None]
+    failures: float
+    time_ms: float
+    before: float | None
+    after: float
+    has_unanswered: bool
+
+
 class _Durations(NamedTuple):
     """The milliseconds of requests, each with the mean of its route in the baseline."""
 
@@ -95,10 +117,11 @@ class _Durations(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Rise:
-    """A symptom, with the fraction of it that each part has."""
+    """A symptom, with the fraction of it that each part has. `is_total` if it is of all its service's requests."""
 
     symptom: Symptom
     fractions: Mapping[Part, float]
+    is_total: bool = False
 
 
 def find_rises(sample: Database, question: Question, strong: Collection[Part], *, changed: bool = True) -> list[Rise]:
@@ -113,13 +136,27 @@ def find_rises(sample: Database, question: Question, strong: Collection[Part], *
     operations = sample.rows("SELECT DISTINCT operation FROM requests") if question.route else []
     routes = [name for (name,) in operations if normalize_route(name) == normalize_route(question.route)]
     sample.run(_ASKED, everything=not question.services, services=[*question.services, ""], routes=[*routes, ""])
-    rows = sample.rows("SELECT service FROM routes GROUP BY ALL ORDER BY sum(after) DESC, service")
-    names = join_names([service for (service,) in rows])
+    subjects = [_Subject(*row) for row in sample.rows(_SUBJECTS, changed=int(changed))]
+    if not subjects:
+        return []
+    failing = _choose_subject(subjects, [subject.failures for subject in subjects])
+    slow = _choose_subject(subjects, [subject.time_ms for subject in subjects])
     found = {
-        "errors": _divide_failures(sample, question, strong, names, changed=changed),
-        "latency": _divide_time(sample, question, strong, names, changed=changed),
+        "errors": _divide_failures(sample, question, strong, failing, changed=changed),
+        "latency": _divide_time(sample, question, strong, slow.service, changed=changed),
     }
-    return [rise for name in sorted(found, key=lambda name: name != question.symptom) if (rise := found[name])]
+    rises = [rise for name in sorted(found, key=lambda name: name != question.symptom) if (rise := found[name])]
+    if not routes:
+        return rises
+    return [Rise(replace(row.symptom, text=f"{row.symptom.text} {question.route}"), row.fractions) for row in rises]
+
+
+def _choose_subject(subjects: Sequence[_Subject], added: Sequence[float]) -> _Subject:
+    """Return the service whose figures are the impact: of those that got much worse, the one nearest to users."""
+    ordered = sorted(zip(added, subjects, strict=True), key=lambda pair: -pair[0])
+    worse = [subject for amount, subject in ordered if amount >= _MIN_OF_WORST * ordered[0][0]] or [ordered[0][1]]
+    names = {subject.service for subject in worse}
+    return next((subject for subject in worse if names.isdisjoint(set(subject.callers) - {subject.service})), worse[0])
 
 
 def _get_min_rise(question: Question, measure: Measure) -> float:
@@ -127,9 +164,9 @@ def _get_min_rise(question: Question, measure: Measure) -> float:
 
 
 def _divide_failures(
-    sample: Database, question: Question, strong: Collection[Part], names: str, *, changed: bool
+    sample: Database, question: Question, strong: Collection[Part], subject: _Subject, *, changed: bool
 ) -> Rise | None:
-    ((usual, ratio, failed, before, after, seen),) = sample.rows(_FAILURE_TOTALS)
+    ((usual, failed, before, after, seen),) = sample.rows(_FAILURE_TOTALS)
     expected = usual if changed else 0
     if failed <= expected or (changed and seen < MIN_FAILURES):
         return None
@@ -141,13 +178,16 @@ def _divide_failures(
     is_certain |= any(fractions.get(part, 0) >= MIN_SHARE and amounts[part] >= MIN_FAILURES for part in strong)
     if not is_certain or failed - expected < _get_min_rise(question, "errors") * min(expected, after - expected):
         return None
-    return Rise(Symptom("errors", f"failed requests of {names}", ratio, failed / after, "ratio"), fractions)
+    text = f"failed requests of {subject.service}"
+    symptom = Symptom("errors", text, subject.before, subject.after, "ratio", service=subject.service)
+    return Rise(symptom, fractions, is_total=not subject.has_unanswered)
 
 
 def _divide_time(
-    sample: Database, question: Question, strong: Collection[Part], names: str, *, changed: bool
+    sample: Database, question: Question, strong: Collection[Part], subject: str, *, changed: bool
 ) -> Rise | None:
-    routes = [_Durations(*map(np.array, row)) for row in sample.rows(_DURATIONS, changed=changed)]
+    rows = sample.rows(_DURATIONS, changed=changed)
+    routes = [_Durations(*map(np.array, row[1:])) for row in rows]
     if not routes or (not changed and question.symptom != "latency"):
         return None
     whole = _Durations(*map(np.concatenate, zip(*routes, strict=True)))
@@ -165,13 +205,22 @@ def _divide_time(
     rose = rose or any(_is_slower(durations, _get_min_rise(question, "latency")) for durations in (whole, *routes))
     if added <= 0 or not rose:
         return None
-    name, after = "mean", float(np.average(whole.after, weights=whole.weights))
-    before = float(np.average(whole.before, weights=whole.weights_before)) if whole.before.size else None
-    if question.percentile and whole.before.size:
-        name = f"p{question.percentile * 100:g}"
-        before = _find_percentile(whole.before, whole.weights_before, question.percentile)
-        after = _find_percentile(whole.after, whole.weights, question.percentile)
-    return Rise(Symptom("latency", f"{name} latency of {names}", before, after, "ms"), _divide(amounts, added))
+    if all(row[0] != subject for row in rows):
+        subject = rows[0][0]
+    own = [durations for row, durations in zip(rows, routes, strict=True) if row[0] == subject]
+    symptom = _measure_latency(subject, _Durations(*map(np.concatenate, zip(*own, strict=True))), question.percentile)
+    return Rise(symptom, _divide(amounts, added), is_total=not question.percentile)
+
+
+def _measure_latency(service: str, durations: _Durations, percentile: float | None) -> Symptom:
+    name = "mean"
+    after = float(np.average(durations.after, weights=durations.weights))
+    before = float(np.average(durations.before, weights=durations.weights_before)) if durations.before.size else None
+    if percentile and durations.before.size:
+        name = f"p{percentile * 100:g}"
+        before = _find_percentile(durations.before, durations.weights_before, percentile)
+        after = _find_percentile(durations.after, durations.weights, percentile)
+    return Symptom("latency", f"{name} latency of {service}", before, after, "ms", service=service)
 
 
 def _find_percentile(values: NDArray[np.float64], weights: NDArray[np.float64], percentile: float) -> float:

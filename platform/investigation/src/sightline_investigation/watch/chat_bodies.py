@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from sightline_core.outputs.plain_text import to_chat_text
 from sightline_core.outputs.urls import remove_login
+from sightline_investigation.watch.messages import MAX_LINES
 from sightline_investigation.watch.model import Link, Message
 
 Body = dict[str, Any]
@@ -18,8 +19,6 @@ _MAX_TITLE_SIZE = 500
 _MAX_LINE_SIZE = 1500
 _MAX_BLOCK_SIZE = 2800
 _MAX_HEADER_SIZE = 150  # Slack's limit
-_MAX_EVIDENCE_LINES = 8
-_MAX_TEXT_LINES = 40  # of a message without a summary
 _SIGNS = {"opened": "🔴", "changed": "🟠", "recovered": "🟢", "closed": "⚪", "test": "🔵"}
 _COLOURS = {"opened": "attention", "changed": "warning", "recovered": "good", "closed": "default", "test": "accent"}
 _STRAY_PERCENT = re.compile(r"%(?![0-9A-Fa-f]{2})")
@@ -27,13 +26,12 @@ _STRAY_PERCENT = re.compile(r"%(?![0-9A-Fa-f]{2})")
 
 @dataclass(frozen=True, slots=True)
 class _Layout:
-    """What fits into a chat, in its order. A message without a summary has `text` instead of `parts` and `evidence`."""
+    """What fits into a chat, in its order. `text` has the lines that are no `parts` of the summary."""
 
     title: str
     parts: list[tuple[str, str]]
     text: list[str]
     links: list[Link]
-    evidence: list[str]
 
 
 def build_slack_body(message: Message) -> Body:
@@ -50,14 +48,12 @@ def build_slack_body(message: Message) -> Body:
         # A button would show a warning after each click, because nothing answers Slack's request about it.
         links = " · ".join(f"<{_escape(link.link)}|{_escape(link.label)}>" for link in layout.links)
         blocks.append({"type": "section", "text": {"type": "mrkdwn", "text": links, "verbatim": True}})
-    if layout.evidence:
-        blocks.append({"type": "context", "elements": [_build_plain_text("\n".join(layout.evidence))]})
     preview = _escape(_cut("\n".join([layout.title, *parts]), _MAX_BLOCK_SIZE)).replace("@", to_chat_text("@"))
     return {"text": preview, "mrkdwn": False, "blocks": blocks, "unfurl_links": False, "unfurl_media": False}
 
 
 def build_teams_body(message: Message) -> Body:
-    """Return the body for the webhook of a workflow: an Adaptive Card with the evidence below a fold."""
+    """Return the body for the webhook of a workflow: an Adaptive Card."""
     layout = _lay_out(message)
     body = [_build_paragraph(_build_run(layout.title, weight="bolder", size="medium", color=_COLOURS[message.kind]))]
     for label, text in layout.parts:
@@ -69,10 +65,6 @@ def build_teams_body(message: Message) -> Body:
     # Teams has no documented field for a notification's text. These are the ones that its clients are known to use.
     preview = to_chat_text(layout.title)
     card: Body = {"type": "AdaptiveCard", "version": "1.4", "fallbackText": preview, "speak": preview, "body": body}
-    if layout.evidence:
-        lines = [_build_paragraph(_build_run(line, size="small"), spacing="small") for line in layout.evidence]
-        fold = {"type": "AdaptiveCard", "body": lines}
-        card["actions"] = [{"type": "Action.ShowCard", "title": "Evidence", "card": fold}]
     attachment = {"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": None, "content": card}
     return {"type": "message", "summary": preview, "attachments": [attachment]}
 
@@ -90,11 +82,8 @@ def quote_links(message: Message) -> Message:
 def _lay_out(message: Message) -> _Layout:
     title = _cut(message.title, _MAX_TITLE_SIZE)
     links = _fit_links(quote_links(message).links)
-    lost_links = len(message.links) - len(links)
-    if message.summary is None:
-        return _Layout(title, [], _fit_lines(message.evidence, _MAX_TEXT_LINES, lost_links), links, [])
-    parts = [(label, _cut(text, _MAX_LINE_SIZE)) for label, text in message.summary.parts]
-    return _Layout(title, parts, [], links, _fit_lines(message.evidence, _MAX_EVIDENCE_LINES, lost_links))
+    parts = [(label, _cut(text, _MAX_LINE_SIZE)) for label, text in message.summary.parts] if message.summary else []
+    return _Layout(title, parts, _fit_lines(message.text.splitlines()[len(parts) : MAX_LINES - 2]), links)
 
 
 def _fit_links(links: Sequence[Link]) -> list[Link]:
@@ -106,15 +95,10 @@ def _fit_links(links: Sequence[Link]) -> list[Link]:
     return kept
 
 
-def _fit_lines(lines: Sequence[str], max_count: int, lost_links: int) -> list[str]:
-    """Return the first lines that fit into one block, and a note if lines or links are left out."""
-    lines = [line for line in lines if line.strip()]
-    kept = [_cut(line, _MAX_LINE_SIZE) for line in lines[:max_count]]
-    while _measure("\n".join(kept)) > _MAX_BLOCK_SIZE:
-        kept.pop()
-    if left_out := len(lines) - len(kept) + lost_links:
-        kept.append(f"… and {left_out} more in the watcher's output")
-    return kept
+def _fit_lines(lines: Sequence[str]) -> list[str]:
+    """Return lines that fit into one block together."""
+    kept = [line for line in lines if line.strip()]
+    return [_cut(line, _MAX_BLOCK_SIZE // len(kept) - 1) for line in kept]
 
 
 def _cut(text: str, max_size: int) -> str:

@@ -1,6 +1,8 @@
 """The loop of `sightline investigate --watch`, and its health checks."""
 
+import copy
 import json
+import signal
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -18,7 +20,7 @@ from sightline_core.http_client import without_credentials
 from sightline_core.outputs.log import json_text
 from sightline_core.project.choice import Choice
 from sightline_core.quantities import count_of
-from sightline_core.shutdown import catch_stop
+from sightline_core.shutdown import handle_signals
 from sightline_datadog.intake import Answer, SendResult
 from sightline_datadog.monitor_groups import GroupState, has_tags
 from sightline_datadog.names import normalize_tag, normalize_tag_value
@@ -67,6 +69,7 @@ class Loop:
     _was_answered: bool = False
     _problem: str = ""
     _blind: set[int] = field(default_factory=set)
+    _is_polling: bool = False
 
     def step(self, is_stopped: Callable[[], bool]) -> None:
         """Poll once, and begin to deliver. An outage of the API is only a warning.
@@ -77,7 +80,11 @@ class Loop:
         now = self._stepped_at = self.clock()
         state = self.watcher.tracker.state
         try:
-            watched = self.watcher.update(int(now * 1000))
+            watched = self._poll(int(now * 1000))
+        except KeyboardInterrupt:
+            if not is_stopped():
+                raise
+            return
         except SightlineError as error:
             if isinstance(error, RefusedKeysError) and not self._was_answered:
                 raise
@@ -104,6 +111,28 @@ class Loop:
                 self.sender.wait(_TICK_S)
                 self.sender.deliver(outbox, self.clock(), stop.is_set)
         self.sender.finish(outbox, self.clock(), stop.is_set)
+
+    def interrupt(self, stop: threading.Event) -> None:
+        """Handle a signal. A poll may wait for minutes on an API that hangs, so it is given up."""
+        stop.set()
+        if self._is_polling:
+            self._is_polling = False
+            raise KeyboardInterrupt
+
+    def _poll(self, now_ms: int) -> list[GroupState]:
+        """Update the state. An interrupted poll leaves it as it was, so that the next start repeats all of it."""
+        state = self.watcher.tracker.state
+        before = copy.deepcopy((state.polled_at, state.pending, state.incidents, state.seen))
+        queued = len(state.outbox)
+        try:
+            self._is_polling = True
+            return self.watcher.update(now_ms)
+        except KeyboardInterrupt:
+            state.polled_at, state.pending, state.incidents, state.seen = before
+            del state.outbox[queued:]
+            raise
+        finally:
+            self._is_polling = False
 
     def answer_check(self, path: str, _authorization: str) -> HTTPStatus:
         """Answer a check. `/livez` fails if a restart would help, and `/healthz` if a message may be missed."""
@@ -175,7 +204,8 @@ def watch(
         if options.listen:
             url = stack.enter_context(serve(parse_address(options.listen), loop.answer_check))
             console.note(f"the health check is at {url}/healthz")
-        stop = stack.enter_context(catch_stop())
+        stop = threading.Event()
+        stack.enter_context(handle_signals((signal.SIGTERM, signal.SIGINT), lambda _: loop.interrupt(stop)))
         names = ", ".join(receiver.name for receiver in receivers)
         console.note(f"watching {selection.description} at {state.host} (source {source}); messages go to {names}")
         if state.incidents:

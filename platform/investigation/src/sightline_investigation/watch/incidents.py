@@ -12,6 +12,7 @@ from sightline_investigation.alert_groups import Alert, Group, Symptom, list_kpi
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
 from sightline_investigation.output.phrases import HEADLINES
 from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
+from sightline_investigation.watch.faults import is_earlier_fault, is_later_fault, is_same_fault
 from sightline_investigation.watch.messages import describe_end, describe_incident
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Message, QueuedMessage, State, TrackedAlert
 from sightline_investigation.watch.seen_alerts import is_unseen, list_seen
@@ -22,8 +23,7 @@ _SAME_INCIDENT_MS = 60 * _MINUTE
 """An alert that comes this long after the last one is news, even if an old alert with its cause still fires."""
 _HANDOVER_MS = 5 * _MINUTE  # from the end of one alert to the start of the next, in one outage
 _WAIT_FOR_OK_MS = 30 * _MINUTE  # for an alert that has gone to Warn or No Data
-_RECENT_MS = 5 * _MINUTE  # a later check asks what explains this much of the past
-_MIN_RECHECK_MS = _MINUTE
+_RECHECK_SHARE = 4  # the pause between two checks is this part of the time since the last news
 _MAX_RECHECK_MS = 15 * _MINUTE
 _MAX_ANALYSES = 3  # in a poll, for new alerts; others wait for the next one
 _MAX_UNEXPLAINED = 2  # incidents without a cause that open at once; more are probably one outage
@@ -168,9 +168,11 @@ class Tracker:
         service = report.causes[0].service
         incidents = self._list_recent(alerts[0].alert)
         for incident in incidents:
-            if incident.cause and incident.cause.service == service:
+            if is_same_fault(report, incident.report) or _has_announced(incident, report):
                 return incident
         for incident in incidents:
+            if is_later_fault(report, incident.report) or is_later_fault(incident.report, report):
+                continue
             if incident.cause and not _is_likely(report) and service in _list_reached(incident.report):
                 return incident
             if not incident.cause and not _list_reached(report).isdisjoint(_list_services(incident)):
@@ -211,13 +213,13 @@ class Tracker:
         self.state.incidents.append(incident)
         self._announce(incident, report, now)
 
-    def _announce(self, incident: Incident, report: Report, now: int) -> None:
+    def _announce(self, incident: Incident, report: Report, now: int, news: str | None = None) -> None:
         causes = tuple(replace(cause, charts=()) for cause in report.causes[:1])
         impact = tuple(replace(row, charts=()) for row in report.impact)
         report = self.source.complete(replace(report, causes=causes, impact=impact))
         if kpis := list_kpis(tracked.alert.symptom for tracked in incident.alerts):
             report = self.source.add_losses(report, kpis)
-        incident.report = replace(report, timeline=())
+        incident.report = replace(report, timeline=(), episodes=())
         incident.suspect = ""
         incident.shared_cause = ""
         incident.timeline += [event for event in report.timeline if event.kind != "alert"]
@@ -226,37 +228,42 @@ class Tracker:
                 Event(now, "cause", f"{HEADLINES[cause.confidence]}: {cause.title}", cause.service)
             )
         incident.timeline = list(dict.fromkeys(incident.timeline))[:_MAX_EVENTS]
-        self._send(incident, describe_incident(incident, now, self._link(incident)))
+        self._send(incident, describe_incident(incident, now, self._link(incident), news))
 
     def _is_due(self, incident: Incident, now: int) -> bool:
-        """Whether to check the cause again: soon if it is in doubt, and less often as the incident gets older."""
-        pause = min(max((incident.checked_at - incident.opened_at) // 2, _MIN_RECHECK_MS), _MAX_RECHECK_MS)
+        """Whether to check the cause again: soon if it is in doubt, and less often as the last news gets older."""
+        news_at = max((event.at for event in incident.timeline if event.kind == "cause"), default=incident.opened_at)
+        pause = min(max((incident.checked_at - news_at) // _RECHECK_SHARE, 2 * self.source.retry_ms), _MAX_RECHECK_MS)
         if incident.suspect:
             pause = self.source.retry_ms
         return now >= incident.checked_at + pause and bool(_list_traced(incident))
 
     def _recheck(self, incident: Incident, now: int) -> None:
-        """Announce another cause once two checks in a row have named it."""
+        """Announce a later fault whose cause is likely, and any other cause once two checks in a row have named it."""
         incident.checked_at = now
         alerts = _list_traced(incident)
         symptoms = list(dict.fromkeys(tracked.alert.symptom for tracked in alerts))[:MAX_LISTED]
         alerts = [tracked for tracked in alerts if tracked.alert.symptom in symptoms]
-        explained = [pair for pair in self._explain(alerts, now, since=now - _RECENT_MS) if pair[1].causes]
+        explained = [pair for pair in self._explain(alerts, now, since=now) if pair[1].causes]
         explained.sort(key=lambda pair: (not _is_likely(pair[1]), -len(pair[0])))
-        reports = [report for _, report in explained]
+        reports = [report for _, report in explained if not _has_announced(incident, report)]
         previous, incident.suspect = incident.suspect, ""
-        if reports and _brings_trigger(reports[0], incident):
-            self._announce(incident, reports[0], now)
+        later = [report for report in reports if is_later_fault(report, incident.report)]
+        if reports and not later and _brings_trigger(reports[0], incident):
+            self._announce(incident, reports[0], now, "A trigger was found.")
             return
-        if not reports or not _replaces(reports, incident.cause):
+        if not later and not (reports and _replaces(reports, incident.cause)):
             return
-        service = reports[0].causes[0].service
-        for other in self._list_recent(replace(alerts[0].alert, since=now)):
-            if other.cause and other.cause.service == service:
-                incident.shared_cause = service
-                return  # that one's message has said it
-        if service == previous:
-            self._announce(incident, reports[0], now)
+        report = (later or reports)[0]
+        service = report.causes[0].service
+        others = [other for other in self._list_recent(replace(alerts[0].alert, since=now)) if other is not incident]
+        if any(is_same_fault(report, other.report) or _has_announced(other, report) for other in others):
+            incident.shared_cause = service  # that one's message has said it
+        elif later and (service == previous or _is_likely(report)):
+            has_ended = report.causes[0].ended_at is not None
+            self._announce(incident, report, now, f"Another fault has {'come and gone' if has_ended else 'begun'}.")
+        elif service == previous:
+            self._announce(incident, report, now, "The cause has changed.")
         else:
             incident.suspect = service
 
@@ -334,6 +341,12 @@ def _is_over(incident: Incident, now: int) -> bool:
         if tracked.ended_at is None or now < tracked.ended_at + wait_ms:
             return False
     return True
+
+
+def _has_announced(incident: Incident, report: Report) -> bool:
+    """Whether a report is about an earlier fault than the incident's last message, and another message has named it."""
+    named = {event.service for event in incident.timeline if event.kind == "cause" and event.at >= report.window.start}
+    return is_earlier_fault(report, incident.report) and report.causes[0].service in named
 
 
 def _is_likely(report: Report) -> bool:

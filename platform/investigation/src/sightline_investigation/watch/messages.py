@@ -2,46 +2,48 @@
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 
 from sightline_core.outputs.markdown import flat
 from sightline_core.outputs.times import format_elapsed
 from sightline_investigation.alert_groups import Alert
 from sightline_investigation.losses import describe_loss
 from sightline_investigation.metrics.analysis import abridge
-from sightline_investigation.model import Cause, Event, Report
+from sightline_investigation.model import Cause, Event, Gap, Report
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_link
 from sightline_investigation.output.summary import split_losses, summarize, write_headline
 from sightline_investigation.output.text import describe_cause
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Link, Message, MessageKind, TrackedAlert
 
+MAX_LINES = 8
+"""Of a message in a chat, with its title and its links."""
 _MAX_NAMED_ALERTS = 8
-_MAX_EVENTS = 30
 _MAX_GAPS = 8
 _MAX_NEARBY = 3
-_FIRST_EVIDENCE = 4  # a chat shows only the first lines, which must include what is missing
 _LINE_LENGTH = 400  # chats wrap lines themselves
 
 
-def describe_incident(incident: Incident, now: int, monitor_link: str) -> Message:
-    """Return the first message, or that about a changed cause: the summary, and then the evidence, the best first."""
+def describe_incident(incident: Incident, now: int, monitor_link: str, news: str | None = None) -> Message:
+    """Return the first message, or a later one whose title begins with the `news`."""
     # An alert fires, so there is something to explain.
     report = incident.report if incident.cause else replace(incident.report, verdict="unknown")
     cause = incident.cause
     summary = summarize(report, [tracked.alert.name for tracked in incident.alerts])
     lines = [f"{label}: {text}" for label, text in summary.parts] if summary else []
-    evidence = list(_list_evidence(cause, report)) if cause else []
-    lines += [*evidence[:_FIRST_EVIDENCE], *_list_doubts(report), *_list_alerts(incident.alerts, now)]
-    lines += [*evidence[_FIRST_EVIDENCE:], *_describe_comparison(report, has_cause=cause is not None)]
-    links = [*(_list_links(cause) if cause else []), Link("Details", report.link), Link("Monitor", monitor_link)]
+    lines += islice(_list_details(cause, report), 1)
+    evidence = [*(_list_evidence(cause, report) if cause else ()), *_list_doubts(report)]
+    evidence += [*_list_alerts(incident.alerts, now), *_describe_comparison(report, has_cause=cause is not None)]
+    links = [*(_list_links(cause) if cause else []), Link("Details", report.link)]
+    links += [Link("Cause", cause.link if cause else ""), Link("Monitor", monitor_link)]
     if report.failed_run:
         links.insert(0, Link("Failed run", report.failed_run.link))
     title = write_headline(report) if cause else f"No cause found for {_name_subject(incident)}"
-    if incident.messages:
-        message = _build(incident, "changed", now, f"{_name_news(incident)} {title}", lines, links)
+    if news:
+        message = _build(incident, "changed", now, f"{news} {title}", lines, links)
     else:
         message = _build(incident, "opened", now, title, lines, links)
-    return replace(message, summary=summary)
+    return replace(message, summary=summary, evidence=tuple(evidence))
 
 
 def describe_end(
@@ -69,30 +71,25 @@ def describe_end(
     unsure += [f"{flat(alert.name)} is still alerting with the same cause" for alert in related]
     if unsure:
         lines.append(f"A recovery is not confirmed: {abridge(unsure)}.")
-    if len(incident.alerts) > _MAX_NAMED_ALERTS:
-        lines += _list_alerts(incident.alerts, now)
-    lines += ["Timeline (UTC):", *_list_events(events, now)]
+    lines += _list_events(events, now, MAX_LINES - len(lines) - 2)
     links = [Link("Details", incident.report.link), Link("Monitor", monitor_link)]
     if unsure:
         message = _build(incident, "closed", now, f"Closed: {subject}", lines, links)
     else:
         message = _build(incident, "recovered", now, f"Recovered: {subject}", lines, links)
-    return replace(message, timeline=tuple(events))
+    return replace(message, timeline=tuple(events), evidence=tuple(_list_alerts(incident.alerts, now)))
 
 
 def format_body(message: Message, escape: Callable[[str], str] = str, max_length: int | None = None) -> str:
     """Return the escaped text of a message, and its links."""
     links = [f"{link.label}: {link.link}" for link in message.links]
-    return insert_links(message, escape(message.text).splitlines(), links, max_length)
+    return add_links(escape(message.text).splitlines(), links, max_length)
 
 
-def insert_links(message: Message, lines: Sequence[str], links: Sequence[str], max_length: int | None) -> str:
-    """Return the lines of a message's text with its links after the summary; without a summary, at the end."""
-    if message.summary is None:
-        return join_body("\n".join(lines), links, max_length)
-    count = len(message.summary.parts)
-    start = join_body("\n".join(lines[:count]), links, max_length and max_length - len("\n…"))
-    return join_body("\n".join([start, *lines[count:]]), [], max_length)
+def add_links(lines: Sequence[str], links: Sequence[str], max_length: int | None) -> str:
+    """Return the lines of a text, and as many of its links as fit below a title."""
+    lines = lines[: MAX_LINES - 2]
+    return join_body("\n".join(lines), links[: MAX_LINES - 1 - len(lines)], max_length)
 
 
 def join_body(text: str, links: Sequence[str], max_length: int | None) -> str:
@@ -124,26 +121,30 @@ def _build(  # noqa: PLR0917 - the parts of a message
     )
 
 
-def _name_news(incident: Incident) -> str:
-    named = [event.service for event in incident.timeline if event.kind == "cause"][-2:]
-    is_same = incident.cause is not None and named == [incident.cause.service] * 2
-    return "A trigger was found." if is_same else "The cause has changed."
-
-
 def _list_links(cause: Cause) -> Iterator[Link]:
     if cause.trigger:
         yield Link(name_link(cause.trigger), cause.trigger.link)
     if cause.trace:
         yield Link("Example trace", cause.trace.link)
-    yield Link("Cause", cause.link)
+
+
+def _list_details(cause: Cause | None, report: Report) -> Iterator[str]:
+    """Yield what a reader needs after the summary, the most important first."""
+    if cause and cause.trace and cause.trace.error:
+        yield f"Error: {flat(cause.trace.error, _LINE_LENGTH)}"
+    if cause and cause.log and cause.measure != "latency":
+        yield f"Log: {flat(cause.log.message, _LINE_LENGTH)}"
+    if cause and cause.statement and not any(cause.statement[:50] in text for text in (cause.title, cause.action)):
+        yield f"Query: {flat(cause.statement, _LINE_LENGTH)}"
+    if cause is None and report.missing:
+        yield _describe_gaps(report.missing)
 
 
 def _list_evidence(cause: Cause, report: Report) -> Iterator[str]:
     # Links are kept apart, because the text is escaped.
     unlinked = replace(cause, link="", trace=cause.trace and replace(cause.trace, link=""), trigger=None)
     rows = describe_cause(unlinked, report, _LINE_LENGTH, best=True)
-    # The summary has said how sure the cause is, so what was seen comes first.
-    for label, text in sorted(rows, key=lambda row: {"error": 0, "measure": 1}.get(row[0], 2)):
+    for label, text in rows:
         yield f"{label.capitalize()}: {text}" if label else text
 
 
@@ -165,21 +166,27 @@ def _list_alerts(alerts: Sequence[TrackedAlert], now: int) -> Iterator[str]:
         yield f"More alerts: {len(others)}, with the monitor IDs {monitors}"
 
 
-def _list_events(events: Sequence[Event], now: int) -> list[str]:
-    lines = [f"{phrases.format_time(event.at, beside=now)} {flat(event.text)}" for event in events]
-    if len(lines) > _MAX_EVENTS:
-        half = _MAX_EVENTS // 2
-        lines[half:-half] = [f"… {len(lines) - 2 * half} more, which the JSON has"]
-    return lines
+def _list_events(events: Sequence[Event], now: int, limit: int) -> list[str]:
+    """Return a timeline. If it is too long, it keeps its first and last entry, and then causes and changes."""
+    ranked = sorted(
+        events, key=lambda row: (row not in {events[0], events[-1]}, row.kind in {"alert", "error"}, -row.at)
+    )
+    shown = [event for event in events if event in ranked[:limit]]
+    return [f"{phrases.format_time(event.at, beside=now)} UTC {flat(event.text)}" for event in shown]
 
 
 def _list_doubts(report: Report) -> Iterator[str]:
     if nearby := [describe_change_event(change, beside=report.window.end) for change in report.nearby_changes]:
         yield f"Nearby, but no trigger: {_join_first(nearby, _MAX_NEARBY)}"
+    if report.missing:
+        yield _describe_gaps(report.missing)
+
+
+def _describe_gaps(missing: Sequence[Gap]) -> str:
     # A doubt about a KPI is the last gap, and qualifies the summary.
-    gaps = sorted(report.missing, key=lambda gap: not gap.signal.startswith("KPI"))
-    if texts := [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in gaps]:
-        yield f"Missing: {_join_first(texts, _MAX_GAPS)}"
+    gaps = sorted(missing, key=lambda gap: not gap.signal.startswith("KPI"))
+    texts = [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in gaps]
+    return f"Missing: {_join_first(texts, _MAX_GAPS)}"
 
 
 def _join_first(texts: Sequence[str], limit: int) -> str:

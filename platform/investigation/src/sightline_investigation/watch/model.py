@@ -30,9 +30,10 @@ class Message:
         id: the same if a message is sent again.
         kind: `closed` ends an incident whose alerts have stopped, but are not all known to be OK, or whose cause
             still makes another alert fire.
-        text: has a line for each part of the summary, and then the evidence.
+        text: has a line for each part of the summary, and one for the error.
         timeline: only in the last message.
         summary: in all but the last message.
+        evidence: further lines, which no chat shows.
     """
 
     id: str
@@ -47,14 +48,7 @@ class Message:
     alerts: tuple[Alert, ...]
     timeline: tuple[Event, ...] = ()
     summary: Summary | None = None
-
-    @property
-    def evidence(self) -> list[str]:
-        """The lines of `text` that are not in the summary."""
-        lines = self.text.splitlines()
-        if self.summary is None:
-            return lines
-        return lines[len(self.summary.parts) :]
+    evidence: tuple[str, ...] = ()
 
 
 @dataclass(slots=True)

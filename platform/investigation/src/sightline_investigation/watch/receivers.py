@@ -23,7 +23,7 @@ from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.settings import Target
 from sightline_investigation.watch.chat_bodies import build_slack_body, build_teams_body, quote_link, quote_links
-from sightline_investigation.watch.messages import format_body, insert_links
+from sightline_investigation.watch.messages import add_links, format_body
 from sightline_investigation.watch.model import Message
 from sightline_investigation.watch.webhooks import TIMEOUT_S, Webhook
 
@@ -147,7 +147,7 @@ def _format_markdown(message: Message, max_length: int) -> str:
     """Return a list, since Teams joins plain lines, and finds no addresses in them."""
     lines = [f"- {line}" for line in _EMPHASIS.sub(r"\\\g<0>", to_chat_text(message.text)).splitlines()]
     links = [f"- [{link.label}]({link.link})" for link in message.links]
-    return insert_links(message, lines, links, max_length)
+    return add_links(lines, links, max_length)
 
 
 def _build_json(message: Message) -> Any:

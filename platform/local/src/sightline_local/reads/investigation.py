@@ -10,7 +10,7 @@ from urllib.parse import quote, urlencode
 from sightline_investigation.model import ExampleSpan, Question, Report
 from sightline_investigation.output.json_fields import to_fields
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.spans.analysis import compare
+from sightline_investigation.spans.analysis import Past, read_past
 from sightline_investigation.spans.comparison import Comparison
 from sightline_investigation.spans.examples import find_span
 from sightline_local.reads.failure_origins import describe_spans, load_children
@@ -18,7 +18,7 @@ from sightline_local.store import Store
 
 _NUMBER = re.compile(r"[0-9a-f-]{8,}|[0-9]+")
 _CARD_FIELDS = frozenset(
-    {"title", "changes", "share", "measure", "confidence", "action", "statement", "client", "trigger"}
+    {"title", "changes", "share", "measure", "confidence", "action", "statement", "client", "trigger", "ended_at"}
 )
 _REPORT_FIELDS = frozenset({"summary", "symptoms", "other_changes", "nearby_changes"})
 _SLOW = frozenset({"self_time", "network", "latency", "cpu", "memory"})
@@ -43,14 +43,13 @@ FROM gauges JOIN (
 
 
 @contextmanager
-def compare_stored(store: Store, question: Question) -> Iterator[Comparison]:
-    """Compare the stored telemetry."""
+def read_stored(store: Store, question: Question) -> Iterator[Past]:
+    """Yield the stored telemetry with its episodes, for `analysis.compare`."""
     with closing(store.cursor()) as cursor:
         cursor.execute(_VIEWS)
         # The analysis takes many queries, which must all see the same data while the intake writes.
         cursor.begin()
-        with compare(cursor, question, live=True) as comparison:
-            yield comparison
+        yield read_past(cursor, question)
 
 
 def add_links(report: Report, services: Sequence[str]) -> Report:

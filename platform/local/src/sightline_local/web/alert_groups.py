@@ -4,8 +4,10 @@ import re
 import threading
 import time
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Mapping, Sequence
+from contextlib import closing
 from dataclasses import dataclass, replace
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 import duckdb
@@ -13,15 +15,23 @@ import duckdb
 from sightline_datadog.query import canonical
 from sightline_datadog.query.tree import MetricQuery
 from sightline_investigation import alert_groups
-from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause, list_kpis
+from sightline_investigation.alert_groups import (
+    Group,
+    Symptom,
+    ask_about,
+    explain_alerts,
+    group_by_cause,
+    group_by_episode,
+    list_kpis,
+)
 from sightline_investigation.journeys.questions import add_failed_run, name_journeys, reorder_causes
 from sightline_investigation.model import FailedRun, Question, Report
-from sightline_investigation.spans.analysis import write_report
+from sightline_investigation.spans.analysis import compare, write_report
 from sightline_investigation.spans.comparison import Comparison
 from sightline_investigation.spans.explanation import explain
 from sightline_local.api.responses import ApiError
 from sightline_local.reads.failed_runs import find_failed_run
-from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
+from sightline_local.reads.investigation import add_links, describe_cause, read_stored
 from sightline_local.store import Store
 from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.reported_changes import find_reported_changes
@@ -33,6 +43,8 @@ if TYPE_CHECKING:
 
 MAX_ENVIRONMENTS = 5
 """The alerts of further ones stay with their own services, until they are investigated one by one."""
+_MAX_EPISODES = 4
+"""Each takes its own comparison. The alerts of older ones stay with their own services."""
 _PERCENTILE = re.compile(r"p\d\d?(\.\d+)?")
 _DURATION = re.compile(r"^trace\.|\.duration\b")
 """The metrics that are known to be in seconds."""
@@ -168,7 +180,7 @@ class Investigator:
 
         def run() -> Report:
             asked = self._complete(question)
-            with compare_stored(self._backend.store, asked) as comparison:
+            with read_stored(self._backend.store, asked) as past, compare(past, asked, live=True) as comparison:
                 return _SpanAnalysis(self._backend.store, comparison).write_report(asked)
 
         report: Report = self._reuse(question, run)
@@ -178,12 +190,27 @@ class Investigator:
         """Return the groups of alerts that the caller has chosen, which need not fire any more."""
 
         def run() -> list[Group]:
-            with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
-                analysis = _SpanAnalysis(self._backend.store, comparison)
-                return explain_alerts(alerts, env, comparison.periods.onset, analysis)
+            found = []
+            for own, onset, analysis in self._compare_by_episode(alerts, env, still_fire=False):
+                for group in explain_alerts(own, env, onset, analysis):
+                    positions = tuple(alerts.index(own[position]) for position in group.positions)
+                    found.append(replace(group, positions=positions))
+            return found
 
         groups: list[Group] = self._reuse((env, *alerts), run)
         return groups
+
+    def _compare_by_episode[A: alert_groups.Alert](
+        self, alerts: Sequence[A], env: str, *, still_fire: bool
+    ) -> Generator[tuple[list[A], int | None, _SpanAnalysis]]:
+        """Yield the alerts of each episode with their analysis. Without an episode, that has searched for an onset."""
+        store = self._backend.store
+        question = self._complete(ask_about(alerts, env))
+        with read_stored(store, question) as past:
+            for own, episodes in group_by_episode(alerts, env, past.history, still_fire=still_fire):
+                asked = replace(ask_about(own, env), end=question.end, reported_changes=question.reported_changes)
+                with compare(past, asked, episodes, live=True) as comparison:
+                    yield own, None if episodes else comparison.periods.onset, _SpanAnalysis(store, comparison)
 
     def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
         if (kept := self._answers.get(key)) and kept[0] > self._clock():
@@ -205,7 +232,9 @@ class Investigator:
         """Return the question with its end and the reported changes."""
         now = self._backend.now_s() * 1000 + 1000
         end = min(question.end or now, now)
-        changes = find_reported_changes(self._backend, question.start or end, end)
+        alerted = min((event.at for event in question.events), default=end)
+        # A later change may have undone the trigger.
+        changes = find_reported_changes(self._backend, question.start or min(alerted, end), now)
         return replace(question, end=end, reported_changes=changes)
 
     def _group(self, alerts: Sequence[Alert], max_environments: int = MAX_ENVIRONMENTS) -> list[Incident]:
@@ -217,8 +246,9 @@ class Investigator:
         incidents = []
         for number, (env, own) in enumerate(sorted(by_env.items(), key=lambda pair: (-len(pair[1]), pair[0]))):
             traced = [alert for alert in own if alert.symptom.has_requests and number < max_environments]
-            by_name = {incident.id: incident for incident in self._explain(traced, env)} if traced else {}
-            names = {alert.key: name for name, incident in by_name.items() for alert in incident.alerts}
+            explained = list(self._explain(traced, env)) if traced else []
+            by_name = {incident.id: incident for incident in reversed(explained)}
+            names = {alert.key: incident.id for incident in explained for alert in incident.alerts}
             groups = defaultdict(list)
             for alert in own:
                 row = alert.row
@@ -234,12 +264,12 @@ class Investigator:
         )
 
     def _explain(self, alerts: Sequence[Alert], env: str) -> Iterator[Incident]:
-        """Yield an incident for each service that is the best cause of an alert."""
-        with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
-            analysis = _SpanAnalysis(self._backend.store, comparison)
-            for own, question in group_by_cause(alerts, env, comparison.periods.onset, analysis.find_first_cause):
-                report = analysis.write_report(question)
-                service = report.causes[0].service
-                with_losses = add_stored_losses(self._backend, report, list_kpis(alert.symptom for alert in own))
-                cause = describe_cause(self._backend.store, comparison, with_losses)
-                yield Incident(f"service:{service}", comparison.env, service, own, cause, report)
+        """Yield an incident for each episode and service that is the best cause of an alert, the newest first."""
+        with closing(self._compare_by_episode(alerts, env, still_fire=True)) as compared:
+            for listed, onset, analysis in islice(compared, _MAX_EPISODES):
+                for own, question in group_by_cause(listed, env, onset, analysis.find_first_cause):
+                    report = analysis.write_report(question)
+                    service = report.causes[0].service
+                    with_losses = add_stored_losses(self._backend, report, list_kpis(alert.symptom for alert in own))
+                    cause = describe_cause(self._backend.store, analysis.comparison, with_losses)
+                    yield Incident(f"service:{service}", analysis.comparison.env, service, own, cause, report)

@@ -11,7 +11,7 @@ from urllib.parse import quote, urlencode
 from sightline_datadog.names import normalize_resource
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_investigation.actions import add_action
-from sightline_investigation.error_texts import CANCELLED
+from sightline_investigation.error_texts import CANCELLED, strip_values
 from sightline_investigation.journeys.runs import SERVICE
 from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, FailedRun, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
@@ -64,8 +64,13 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     if spans == []:
         api.report(SPANS.signal, f"none that shows the change of {cause.service} is indexed")
     traces = {span.trace_id for span in spans or () if normalize_resource(span.resource) == change.operation}
-    # The shortest of nested spans is nearest to the origin.
-    span = min(spans or (), key=lambda s: (s.trace_id not in traces, not s.error, s.duration_ms), default=None)
+    errors = Counter(error for error, _ in {(strip_values(span.error), span.trace_id) for span in spans or ()} if error)
+
+    def order(span: ExampleSpan) -> tuple[bool, int, float]:
+        # The shortest of nested spans is nearest to the origin.
+        return span.trace_id not in traces, -errors[strip_values(span.error)], span.duration_ms
+
+    span = min(spans or (), key=order, default=None)
     search = build_search(
         f"{scope} status:(emergency OR alert OR critical OR error OR warn)", report.window, _CANDIDATES
     )

@@ -11,8 +11,9 @@ from sightline_datadog.sites import find_app
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.alert_groups import Alert, Group, ask_about, explain_alerts
 from sightline_investigation.change_events import LOOK_BACK_MS
+from sightline_investigation.history import BASELINE_MS
 from sightline_investigation.journeys.questions import add_failed_run, choose_period
-from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, analyse
+from sightline_investigation.metrics.analysis import abridge, analyse
 from sightline_investigation.metrics.series import Metrics
 from sightline_investigation.model import ChangeEvent, Question, Report, Window
 from sightline_investigation.ranking import find_paths
@@ -72,7 +73,7 @@ def investigate(
         # Otherwise alerts only add to the question: they choose neither its environment nor its time.
         question = question if about_alerts else resolve_alerts(api, question, None, None)
         roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
-        question = replace(question, reported_changes=_read_changes(api, question.env, grid))
+        question = replace(question, reported_changes=_read_changes(api, question.env, grid, now_ms))
         metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
         report = add_context(api, app, _analyse_with_run(api, metrics, question, now_ms), metrics)
     else:
@@ -93,7 +94,7 @@ def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Gr
     env = env or _choose_env(api, question.services, hits)
     roles = {service: assign_roles(service, counts) for service, counts in hits.get(env, {}).items()}
     reader = Reader(api, grid, env, roles)
-    changes = _read_changes(api, env, grid) if roles else None
+    changes = _read_changes(api, env, grid, now_ms) if roles else None
     metrics = _read_metrics(reader, replace(question, env=env, reported_changes=changes), names) if roles else grid
     groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics, changes, now_ms))
     return [replace(group, report=_add_gaps(api, group.report)) for group in groups]
@@ -114,7 +115,7 @@ class _MetricAnalysis:
         if question not in self._reports:
             series = (*self.metrics.series, *self.reader.read_symptom(question))
             metrics = replace(self.metrics, series=series)
-            asked = replace(question, reported_changes=self.changes)
+            asked = replace(question, reported_changes=self.changes, still_fires=False)
             self._reports[question] = _analyse_with_run(self.reader.api, metrics, asked, self.now_ms)
         return self._reports[question]
 
@@ -132,9 +133,10 @@ def _link_run(app: str, report: Report) -> Report:
     return replace(report, failed_run=run, causes=tuple(causes))
 
 
-def _read_changes(api: Api, env: str, grid: Metrics) -> tuple[ChangeEvent, ...]:
-    # A pipeline may report a change after its first effects, which are the newest points.
-    return tuple(read_changes(api, env, Window(grid.start - LOOK_BACK_MS, grid.time_at(grid.size) + _DELAY_MS)))
+def _read_changes(api: Api, env: str, grid: Metrics, now_ms: int) -> tuple[ChangeEvent, ...]:
+    # A pipeline may report a change after its first effects, and a later change may have undone it.
+    end = min(grid.time_at(grid.size) + _DAY_MS, now_ms)
+    return tuple(read_changes(api, env, Window(grid.start - LOOK_BACK_MS, end)))
 
 
 def _add_gaps(api: Api, report: Report) -> Report:

@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -10,6 +10,7 @@ import numpy as np
 
 from sightline_investigation.metrics.series import INNER, Peer, Series, add_series
 from sightline_investigation.model import Kind
+from sightline_investigation.stores import name_store
 
 _ORDER: dict[Kind, tuple[str, ...]] = {
     "external": ("peer.service", "peer.hostname", "peer.rpc.service"),
@@ -28,10 +29,12 @@ _NO_NAME = re.compile(r"|localhost(:.*)?|127\.0\.0\.1.*|[_:]+1|.*blocked-ip-addr
 
 
 class Naming(NamedTuple):
-    """The tag that names the peers of an operation, and what they are."""
+    """The tag that names the peers of an operation, and what they are. Of a store, the only system and database."""
 
     tag: str
     kind: Kind
+    system: str | None = None
+    database: str | None = None
 
     def name(self, tags: Mapping[str, str]) -> Peer | None:
         """Return the peer of a group; None for an address that may be anybody's."""
@@ -52,7 +55,23 @@ def choose_naming(operation: str, hits: Mapping[str, Mapping[str, float]]) -> Na
         for tag in _ORDER[kind]
     }
     tag = max(named, key=named.__getitem__)
-    return Naming(tag, kind) if named[tag] else None
+    if not named[tag]:
+        return None
+    return Naming(tag, kind, _find_only(hits.get("peer.db.system", {})), _find_only(hits.get("peer.db.name", {})))
+
+
+def _find_only(hits: Mapping[str, float]) -> str | None:
+    return next(iter(hits)) if len(hits) == 1 else None
+
+
+def list_stores(series: Iterable[Series], namings: Mapping[tuple[str, str], Naming]) -> dict[str, str]:
+    """Return what to call the peers whose system is known."""
+    stores = {}
+    for spans in series:
+        naming = namings.get((spans.service, spans.operation))
+        if spans.peer and naming and naming.system:
+            stores[spans.peer.name] = name_store(spans.peer.name, naming.system, naming.database)
+    return stores
 
 
 def subtract_named(series: Sequence[Series]) -> Iterator[Series]:

@@ -132,7 +132,8 @@ class Reader:
                 resources[series.service, series.operation].append(series)
         totals = [series for series in metrics.series if series.key or (series.service, series.operation) not in probed]
         totals += [replace(add_series(parts), key="", value="") for name, parts in resources.items() if name in probed]
-        return replace(metrics, series=(*totals, *peers.subtract_named(details)))
+        stores = peers.list_stores(details, namings)
+        return replace(metrics, series=(*totals, *peers.subtract_named(details)), stores=stores)
 
     def read_symptom(self, question: Question) -> Iterator[Series]:
         """Yield the percentile or the slow requests that the alerts measure, by resource if they are about a route."""
