@@ -46,6 +46,9 @@ def test_traces_kpis_and_faults_arrive(
 
     wait_until(lambda: local_backend.sum_points("sum:rentals.started{service:rentals,env:test}.as_count()") == 2)
     wait_until(lambda: len(list_rentals()) == 3)
+    # The switch is no request of a customer.
+    wait_until(lambda: local_backend.sum_points("sum:http.server.requests{service:rentals}.as_count()") == 3)
+    assert [trace for trace in local_backend.list_traces("rentals") if "/admin" in trace["resource"]] == []
     spans = [str(local_backend.get(f"/api/local/v1/traces/{trace_id}")["spans"]) for trace_id in list_rentals()]
     assert sum("INSERT INTO rental" in text for text in spans) == 2
     assert sum("jammed_lock" in text for text in spans) == 1

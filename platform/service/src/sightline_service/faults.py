@@ -13,6 +13,7 @@ from flask.typing import ResponseReturnValue
 from sightline_service import body
 from sightline_service.problems import Problem, invalid, not_found
 from sightline_telemetry import get_logger, record_fault
+from sightline_telemetry.request import current_request
 
 MAX_DELAY_MS = 60_000
 _log = get_logger(__name__)
@@ -88,6 +89,9 @@ class Faults:
         given = request.headers.get("Authorization", "").removeprefix("Bearer ")
         if not hmac.compare_digest(given.encode(), self._token.encode()):
             raise Problem(401, "unauthorised", "Unauthorised", headers={"WWW-Authenticate": "Bearer"})
+        # An operator is no customer: in a quiet service, this request would pass for healthy traffic.
+        if (served := current_request()) is not None:
+            served.exclude()
 
     def _list(self) -> ResponseReturnValue:
         with self._lock:

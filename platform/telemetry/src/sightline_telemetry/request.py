@@ -141,8 +141,12 @@ class Request(request_scope.Scope):
         """Learn what only the route tells: a secret in the path, and `/shop/healthz` from `/:user/healthz`."""
         scrub.add_route(self.route)
         if self.traced and self.reporter.health_checks.has_route(self.method, self.route):
-            self.traced = False
-            self.take_server_span(self.entry)
+            self.exclude()
+
+    def exclude(self) -> None:
+        """Neither count, trace nor log the request, as for a health check."""
+        self.traced = False
+        self.take_server_span(self.entry)
 
     def offer_route(self, find: Callable[[Any], str | None] | None, source: Any) -> None:
         """Ask `find(source)` for the route if no router has set one by the start of the response."""

@@ -49,7 +49,7 @@ class Shop:
             self._request("DELETE", fault.service, f"/{fault.name}")
 
     def list_active(self) -> list[Fault]:
-        """Ask the services which faults are on, whoever started them. This counts as a request, so it is not polled.
+        """Ask the services which faults are on, whoever started them.
 
         Raises:
             SightlineError: a service does not answer, or refuses.
