@@ -1,5 +1,6 @@
 """The page with the answer of `sightline investigate`."""
 
+import time
 from dataclasses import replace
 
 import pytest
@@ -7,6 +8,7 @@ from playwright.sync_api import expect
 
 from sightline_investigation.model import Chart
 from sightline_investigation.output.json_fields import to_fields
+from tests.console.clock import NOW
 from tests.console.desk import DESKTOP, PHONE
 from tests.investigation.test_output import build_report
 
@@ -131,3 +133,21 @@ def test_charts_do_not_clip_their_labels(desk, size):
     show(desk, replace(report, causes=(replace(report.causes[0], charts=charts),)), size)
     expect(desk.page.locator(".cause canvas")).to_have_count(4)
     assert desk.list_clipped_labels() == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "error", "label"),
+    [("error", "refused", "first error at"), ("error", "", "400 ms at"), ("slow", "", "400 ms at")],
+)
+def test_a_card_speaks_of_an_error_only_if_there_is_one_and_says_when_it_ended(desk, world, kind, error, label):
+    answer = world.backend.ask("/api/local/v1/incidents")
+    (cause,) = (
+        row["cause"] for row in answer["incidents"] if "processor.test" in (row["cause"] or {}).get("title", "")
+    )
+    cause |= {"kind": kind, "error": error, "duration_ms": 400, "latest": None, "ended_at": NOW - 60}
+    desk.page.route("**/api/local/v1/incidents*", lambda route: route.fulfill(json=answer))
+    desk.visit("")
+    card = desk.page.get_by_role("article", name="processor.test")
+    expect(card).to_contain_text(label)
+    expect(card.get_by_text("error at")).to_have_count(1 if error else 0)
+    expect(card).to_contain_text(time.strftime("Ended%H:%M:%S", time.gmtime(NOW - 60)))

@@ -185,7 +185,7 @@ def test_from_a_pages_link_to_the_kpi_the_dashboard_and_the_traces_of_a_chart(de
     monitors = world.backend.ask("/api/local/v1/monitors")["monitors"]
     (paging,) = (row for row in monitors if row["slo_id"] == world.slo and row["type"] == "composite")
     page.goto(f"{world.backend.api}/monitors#{paging['id']}/edit")
-    page.get_by_role("link", name="/slo?slo_id=").click()
+    page.get_by_role("link", name="Open the SLO").click()
     page.get_by_role("link", name="shop.orders.placed (outcome:accepted)").click()
     page.get_by_role("figure", name="Result of the query").wait_for()
     page.go_back()

@@ -33,6 +33,7 @@ PAGES = {
     "SLO without data": ("slos/{silent}", "No events in the last 30d."),
     "monitors": ("monitors", "PaymentFailures"),
     "monitor": ("monitors/{monitor}", "is above 14.4"),
+    "composite monitor": ("monitors/{composite}", "burn rate over 6h"),
     "metric monitor": ("monitors/{orders}", "alert below 100,000"),
     "no journeys": ("journeys", "sightline journeys serve"),
     "metrics": ("metrics?query=sum:http.server.requests{{*}} by {{service}}.as_count()", "Numbers"),
@@ -45,6 +46,7 @@ PAGES = {
     "dashboard": ("dashboards/{board}", "Failed payments by reason"),
     "odd dashboard": ("dashboards/{odd}", "Unsupported widget type: iframe"),
     "intake": ("intake", "dogstatsd.udp"),
+    "stopped demo": ("demo", "The demo is not running"),
     "nowhere": ("nowhere", "Page not found"),
 }
 
@@ -56,6 +58,7 @@ def _place(world: World, name: str) -> str:
         slo=world.slo,
         silent=next(row["id"] for row in slos if row["state"] == "no_data"),
         monitor=world.monitor,
+        composite=world.backend.ask(f"/api/local/v1/monitors/{world.monitor}?cause=false")["part_of"]["id"],
         orders=world.metric_monitors["Few orders"],
         failing=world.failing[0],
         board=next(row["id"] for row in boards if row["title"].startswith("Shop")),

@@ -1,5 +1,7 @@
 """The waits and the loss that the demo's page shows."""
 
+from dataclasses import replace
+
 import pytest
 
 from sightline_demo.playground.forecast import BurnAlert, Outlook, estimate_loss, split_counts
@@ -29,6 +31,17 @@ def look(budget, *phases):
 )
 def test_the_wait_for_a_page(outlook, bad_share, min_failures, seconds):
     assert outlook.find_page_s(bad_share, min_failures) == seconds
+
+
+@pytest.mark.parametrize(("quiet_s", "is_idle"), [(0, False), (30, False), (40, True), (600, True)])
+def test_no_page_is_promised_while_no_request_arrives(quiet_s, is_idle):
+    outlook = replace(look(0.05, (600, 0)), now=NOW + quiet_s)
+    assert outlook.is_idle is is_idle
+    assert (outlook.find_page_s(1) is None) is is_idle
+
+
+def test_without_requests_a_page_ends_when_its_failures_leave_the_short_window():
+    assert replace(look(0.005, (60, 0), (30, 1)), now=NOW + 60).find_recovery_s() == 1740
 
 
 @pytest.mark.parametrize(

@@ -1,11 +1,14 @@
 """The demo's page in a real browser, with the services' real switches."""
 
+import re
 import threading
 
 import pytest
 from playwright.sync_api import expect
 
+from sightline_core.cli import run
 from sightline_core.errors import SightlineError
+from sightline_core.shop_files import shop_path
 from sightline_demo.playground.switches import Shop
 from tests.demo.test_playground import playground
 
@@ -74,3 +77,14 @@ def test_each_open_incident_has_its_latest_message(page, backend):
     send(5, "c", "recovered", "Recovered: cart")
     titles = page.locator(".demo article strong")
     expect(titles).to_have_text(["Errors in payments", "Slow catalog"], timeout=WAIT_MS)
+
+
+def test_a_switch_says_that_no_request_arrives_or_that_its_page_is_muted(page, backend, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("DD_HOST", backend.addresses["api"])
+    assert run(["slo", "push", str(shop_path("slo/specs/shop")), "--project", "shop"]) == 0
+    page.get_by_role("switch", name="Slow payments").click()
+    fault = page.locator("li", has_text="Slow payments")
+    expect(fault).to_contain_text(re.compile(r"on for \d+ s; no request arrives"), timeout=WAIT_MS)
+    backend.api("POST", "/api/v1/downtime", {"scope": ["*"]})
+    expect(fault).to_contain_text("nobody is paged Muted without end", timeout=WAIT_MS)

@@ -7,6 +7,17 @@ import { minify } from "terser";
 
 const MOST_SCRIPT = 100 * 1024;
 const out = fileURLToPath(new URL("../src/sightline_local/console/static/", import.meta.url));
+/** uPlot attaches these to its class, so no bundler sees that the console does not use them. */
+const UNUSED_OF_UPLOT = ["uPlot.join = join;", "(paths.spline  = monotoneCubic);"];
+
+function trimUplot({ path }) {
+  let contents = readFileSync(path, "utf8");
+  for (const statement of UNUSED_OF_UPLOT) {
+    if (!contents.includes(statement)) throw new Error(`uPlot no longer has: ${statement}`);
+    contents = contents.replace(statement, "");
+  }
+  return { contents };
+}
 
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
@@ -21,6 +32,7 @@ await build({
   jsxImportSource: "preact",
   legalComments: "eof",
   logLevel: "warning",
+  plugins: [{ name: "trim uPlot", setup: (plugin) => plugin.onLoad({ filter: /uPlot\.esm\.js$/ }, trimUplot) }],
 });
 // Terser's output compresses about 4 % better than esbuild's.
 const { code } = await minify(readFileSync(`${out}console.js`, "utf8"), { module: true });

@@ -33,7 +33,7 @@ function page(): ComponentChildren {
     case "":
       return <OverviewPage />;
     case "demo":
-      return hasDemo.value ? <DemoPage /> : <NotFound />;
+      return hasDemo.value ? <DemoPage /> : <StoppedDemo />;
     case "investigation":
       return <InvestigationPage />;
     case "slos":
@@ -67,6 +67,18 @@ function page(): ComponentChildren {
     default:
       return <NotFound />;
   }
+}
+
+/** The demo prints the address of its page, which is still open when its data is served again. */
+function StoppedDemo(): JSX.Element {
+  return (
+    <>
+      <p class="notice spaced">
+        The demo is not running, so it has no switches; <code>make demo</code> starts it. This is the stored data.
+      </p>
+      <OverviewPage />
+    </>
+  );
 }
 
 function NotFound(): JSX.Element {

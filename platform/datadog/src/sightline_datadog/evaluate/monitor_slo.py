@@ -54,12 +54,14 @@ def downtime(sli: MonitorSli, window: Interval, sources: Sources) -> tuple[dict[
         if history is None:
             raise NotEvaluatedError(f"monitor {monitor_id} not found")
         since = max(since, history.since)
-        bad = _bad_states(sources.find_monitor(monitor_id) if sources.find_monitor else None)
+        monitor = sources.find_monitor(monitor_id) if sources.find_monitor else None
+        bad = _bad_states(monitor)
         for group, states in history.states.items():
             if sli.groups and group not in sli.groups:
                 continue
             if any(state is State.NOT_EVALUATED for _, state in states):
-                raise NotEvaluatedError(f"monitor {monitor_id} was NOT EVALUATED in a part of the period")
+                name = (monitor or {}).get("name", monitor_id)
+                raise NotEvaluatedError(f"monitor “{name}” was NOT EVALUATED in a part of the period")
             down[(f"monitor:{monitor_id}", *group)] = clip(_list_intervals(states, window[1], bad), window)
     return down, since
 

@@ -10,6 +10,8 @@ from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
 HORIZON_S = 2 * 3600
 _MIN_DEVIATIONS = 2
+_IDLE_S = 40
+"""Since the start of the last slice with events. Their export takes up to half of this."""
 
 Point = tuple[int, float, float]
 """The start of an interval, its bad events, and all its events."""
@@ -26,11 +28,19 @@ class BurnAlert:
 
 @dataclass(frozen=True, slots=True)
 class Outlook:
-    """An SLO's paging alerts, and its events in their longest window, oldest first. Its traffic goes on as it was."""
+    """An SLO's paging alerts, and its events in their longest window, oldest first.
+
+    Its traffic goes on as it was, unless it has stopped.
+    """
 
     alerts: Sequence[BurnAlert]
     points: Sequence[Point]
     now: int
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether it has alerts, but no events arrive."""
+        return bool(self.alerts) and not any(total and self.now - start <= _IDLE_S for start, _, total in self.points)
 
     def find_page_s(self, bad_share: float, min_failures: int = 0) -> int | None:
         """Return the seconds until it pages if that share fails from now on; None if not within `HORIZON_S`."""
@@ -47,7 +57,7 @@ class Outlook:
         seconds = [start for start, _, _ in self.points]
         bad_before = [0.0, *accumulate(bad for _, bad, _ in self.points)]
         total_before = [0.0, *accumulate(total for _, _, total in self.points)]
-        rate = total_before[-1] / max(self.now - starts[0], SLICE_S)
+        rate = 0 if self.is_idle else total_before[-1] / max(self.now - starts[0], SLICE_S)
 
         def count(window_s: int, ahead_s: int) -> tuple[float, float]:
             first = bisect_left(seconds, self.now + ahead_s - window_s)

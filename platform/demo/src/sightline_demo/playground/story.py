@@ -18,6 +18,7 @@ from sightline_demo.playground.switches import PROJECT_TAG, Period, list_periods
 from sightline_local.api.events import list_events
 from sightline_local.config.group_states import MAX_EVENTS
 from sightline_local.store.metric_buffer import SLICE_S
+from sightline_local.web.mutes import Mutes
 
 if TYPE_CHECKING:
     from sightline_local.backend import Backend
@@ -100,6 +101,7 @@ class Story:
         self._periods = list_periods(backend, env)
         self._monitors = list_monitors(backend)
         self._firing = list_firing(backend)
+        self._mutes = Mutes(backend)
         self._read_outlook = cache(self._measure_outlook)
 
     def describe(self) -> dict[str, Any]:
@@ -126,8 +128,13 @@ class Story:
             **{name: getattr(fault, name) for name in ("name", "service", "title", "description")},
             "since": since and since * 1000,
             "is_paging": any(_is_page_of(monitor, fault) for monitor in self._firing),
+            "is_idle": fault.bad_share is not None and self._read_outlook(fault.slo).is_idle,
+            "muted": self._mutes.describe(self._list_paging(fault)),
             "wait_s": self._find_wait_s(fault, 0 if since is None else self._now - since),
         }
+
+    def _list_paging(self, fault: Fault) -> list[dict[str, Any]]:
+        return [monitor for monitor in self._monitors if _pages(monitor) and _is_page_of(monitor, fault)]
 
     def _find_wait_s(self, fault: Fault, elapsed_s: int) -> int | None:
         """Return the seconds until a fault pages; None while its SLO is not pushed or has no traffic."""
@@ -182,6 +189,8 @@ class Story:
                 page = {name: event[name] for name in ("monitor_id", "at", "title")}
                 page["text"] = event["text"].replace(_REPOSITORY, "")
                 pages.setdefault(event["monitor_id"], page | {"is_firing": event["monitor_id"] in firing})
+        for key, page in pages.items():
+            page["muted"] = self._mutes.describe([paging[key]])
         expected = [key for key in pages for period in self._periods[-1:] if _is_page_of(paging[key], period.fault)]
         return sorted(pages.values(), key=lambda page: page["monitor_id"] not in expected)
 

@@ -14,17 +14,28 @@ export class AskError extends Error {
 
 /** Get JSON, or post `body` for it. */
 export async function ask<T>(path: string, signal?: AbortSignal, body?: object): Promise<T> {
+  return (await (await send(body ? "POST" : "GET", path, signal, body)).json()) as T;
+}
+
+/** Return the response, or throw an `AskError`. */
+export async function send(method: string, path: string, signal?: AbortSignal, body?: object): Promise<Response> {
   let response: Response;
   try {
     const headers = { accept: "application/json", ...(body && { "content-type": "application/json" }) };
-    // With the page's `no-referrer`, Firefox and Safari would post with `Origin: null`, which the backend refuses.
-    const post = body && ({ method: "POST", body: JSON.stringify(body), referrerPolicy: "same-origin" } as const);
-    response = await fetch(path, { headers, signal: signal ?? null, ...post });
+    // With the page's `no-referrer`, Firefox and Safari would write with `Origin: null`, which the backend refuses.
+    const referrerPolicy = "same-origin";
+    response = await fetch(path, {
+      method,
+      headers,
+      referrerPolicy,
+      signal: signal ?? null,
+      body: body ? JSON.stringify(body) : null,
+    });
   } catch (error) {
     if (signal?.aborted) throw error;
     throw new AskError(0, "Cannot reach the backend. Is `sightline local serve` still running?");
   }
-  if (response.ok) return (await response.json()) as T;
+  if (response.ok) return response;
   if (response.status === 403) throw new AskError(403, "A key is required: open the console once with /?key=…");
   const refusal = ((await response.json().catch(() => null)) ?? {}) as { errors?: string[] };
   throw new AskError(

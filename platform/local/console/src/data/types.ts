@@ -4,6 +4,9 @@ import type { CauseKind, NearbyChange, OtherChange, Summary, Symptom, Verdict } 
 export type State = "OK" | "WARN" | "ALERT" | "NO DATA" | "NOT EVALUATED";
 export type SloState = "ok" | "warning" | "breached" | "no_data";
 
+/** Null if it notifies. `until` is null if the downtime has no end. */
+export type Muting = { until: number | null } | null;
+
 export interface Service {
   service: string;
   source: string[];
@@ -32,6 +35,7 @@ export interface SloRow {
   alerting: string[];
   /** Whether one of those monitors pages. */
   paging: boolean;
+  muted: Muting;
   /** From its first data in the timeframe to its last; null if that is nearly all of it, or without data. */
   partial_data_s: number | null;
 }
@@ -86,10 +90,11 @@ export interface Burn {
   budget: number;
   state: State;
   since: number | null;
+  muted: Muting;
   long: BurnWindow;
   short: BurnWindow;
   /** The composite monitor that notifies for it. */
-  part_of?: Pick<Burn, "monitor_id" | "monitor_name" | "state" | "since"> | null;
+  part_of?: Pick<Burn, "monitor_id" | "monitor_name" | "state" | "since" | "muted"> | null;
 }
 
 export interface SloStatus {
@@ -138,6 +143,7 @@ export interface GroupState {
   since: number | null;
   reason: string;
   measurement: Measurement | null;
+  muted: Muting;
 }
 
 export interface MonitorRow extends GroupState {
@@ -146,6 +152,7 @@ export interface MonitorRow extends GroupState {
   at: number | null;
   id: number;
   name: string;
+  type: string;
   tags: string[];
   slo_id: string | null;
   slo_name: string | null;
@@ -200,6 +207,13 @@ export interface MonitorPage extends GroupState {
   groups: (GroupState & { evidence: Evidence })[];
   group_count: number;
   parts: MonitorRow[];
+  /** The composite monitor that notifies for it. */
+  part_of: MonitorRow | null;
+  /** Rendered for the current state, or else as if it alerted. */
+  message: { text: string; is_current: boolean };
+  can_mute: boolean;
+  /** The active downtimes that are for this monitor alone, and do not recur. */
+  own_downtimes: string[];
   metric_query: string | null;
   cause: Cause | null;
   evaluation: { at: number | null; reason: string; values: Record<string, unknown> };

@@ -110,6 +110,7 @@ export function Advice({ cause, isFirst }: { cause: Verdict; isFirst: boolean })
   return (
     <dl class="pairs advice">
       <Fact name="Confidence">{confidence}</Fact>
+      <Fact name="Ended">{cause.ended_at ? <Time at={cause.ended_at * 1000} /> : null}</Fact>
       {share !== null && (
         <Fact name="Explains">
           <b>{whole(share)}</b> of the additional {measure === "errors" ? "failures" : "time"}
@@ -175,7 +176,7 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
             <Fact name="Error">{trace?.error}</Fact>
           </dl>
           {log && (
-            <blockquote class={log?.level === "info" && !trace?.error ? "plain" : ""}>
+            <blockquote class={trace?.error ? "" : "plain"}>
               <span class="muted">
                 <Time at={log.at} /> {log.service} {log.level}
               </span>{" "}

@@ -62,6 +62,8 @@ export interface Verdict {
   statement: string;
   client: string;
   trigger: ChangeEvent | null;
+  /** When its failures or slowness ended, in Unix seconds. */
+  ended_at?: number | null;
 }
 
 export interface RankedCause extends Verdict {

@@ -18,30 +18,26 @@ interface Values {
   seconds: number[];
   lines: { group: string[]; values: (number | null)[] }[];
   line_count: number;
+  scale: (Pick<Measurement, "comparator" | "critical" | "warning" | "unit"> & { window_s: number }) | null;
 }
 
-export function History(props: {
-  id: number;
-  measurement: Measurement;
-  evidence: Evidence;
-  range: Range;
-}): JSX.Element {
-  const { measurement, evidence } = props;
-  const { critical, warning, unit } = measurement;
-  const path = withQuery(`${LOCAL}/monitors/${props.id}/history`, windowQuery(props.range));
+export function History({ id, evidence, range }: { id: number; evidence: Evidence; range: Range }): JSX.Element {
+  const path = withQuery(`${LOCAL}/monitors/${id}/history`, windowQuery(range));
   const live = useLive<Values>(path, () => path, 10_000);
-  const marks: Mark[] = [{ value: critical, label: `alert ${describeThreshold(measurement, critical)}` }];
-  if (warning !== null)
-    marks.push({ value: warning, label: `warning ${describeThreshold(measurement, warning)}`, colour: "--warn-fill" });
   return (
     <Loaded live={live}>
-      {({ seconds, lines, line_count }) => {
+      {({ seconds, lines, line_count, scale }) => {
+        if (!scale) return null;
+        const { critical, warning, unit } = scale;
+        const marks: Mark[] = [{ value: critical, label: `alert ${describeThreshold(scale, critical)}` }];
+        if (warning !== null)
+          marks.push({ value: warning, label: `warning ${describeThreshold(scale, warning)}`, colour: "--warn-fill" });
         const colours = chooseColours(
           lines.map((line) => (evidence.service && lines.length === 1 ? [`service:${evidence.service}`] : line.group)),
         );
         return (
           <>
-            <LinkTraces filter={evidence} lookBackS={measurement.window.length_s}>
+            <LinkTraces filter={evidence} lookBackS={scale.window_s}>
               <Chart
                 label="Evaluated values and thresholds"
                 seconds={seconds}

@@ -59,7 +59,7 @@ export function IncidentCard({ incident, note }: { incident: Incident; note: str
         env={incident.env}
         range={{ from: incident.since - BEFORE_MS, to: Date.now() }}
       />
-      <Fold summary={plural(alerts.length, "alert")} open={alerts.length === 1}>
+      <Fold summary={plural(alerts.length, "alert")} open={alerts.length === 1 || alerts.some((alert) => alert.muted)}>
         <MonitorRows rows={alerts} />
       </Fold>
     </article>
@@ -75,7 +75,8 @@ export function Investigate(subject: { incident?: string; monitor?: string; slo?
 }
 
 export function CauseView({ cause }: { cause: Cause }): JSX.Element {
-  const slow = cause.kind === "slow";
+  // A cause such as a repeated query has an example, too, but no error.
+  const hasFailed = cause.kind === "error" && !!cause.error;
   return (
     <div class="cause">
       <Lead summary={cause.summary} cause={cause} />
@@ -84,7 +85,7 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
       <OriginView
         origin={cause}
         isService={cause.cause_kind === "service"}
-        label={!cause.trace_id ? "since" : slow ? `${ms(cause.duration_ms)} at` : "first error at"}
+        label={!cause.trace_id ? "since" : hasFailed ? "first error at" : `${ms(cause.duration_ms)} at`}
       />
       {cause.latest && <OriginView origin={cause.latest} label="latest error at" isService />}
       {cause.symptoms.length > 0 && (
@@ -123,7 +124,9 @@ function OriginView({ origin, label, isService }: { origin: Origin; label: strin
         </span>
       </p>
       {(origin.log || origin.error) && (
-        <blockquote>{origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}</blockquote>
+        <blockquote class={origin.error ? "" : "plain"}>
+          {origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}
+        </blockquote>
       )}
       {origin.trace_id && (
         <p>

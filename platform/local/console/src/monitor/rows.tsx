@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { ago } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { MonitorRow } from "../data/types.ts";
-import { Badge, Limited, Tags } from "../ui/parts.tsx";
+import { Badge, Limited, Muted, Tags } from "../ui/parts.tsx";
 import { describeState } from "./sentence.ts";
 
 // Monitors with long windows are evaluated less often.
@@ -18,7 +18,7 @@ export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
             <li key={`${row.id} ${row.group}`}>
               <Badge state={row.state} />
               <div>
-                <a href={link(["monitors", String(row.id)])}>{row.name}</a>
+                <a href={link(["monitors", String(row.id)])}>{row.name}</a> <Muted muted={row.muted} />
                 <Tags tags={row.group} />
               </div>
               <span>

@@ -18,11 +18,9 @@ const AGGREGATORS: Record<string, string> = {
   min: " at the lowest",
   max: " at the highest",
 };
-/** A part in the reason of a composite monitor: "17 is ALERT, 18 is OK". */
-const PART = /(?:^|, )\d+ is ([A-Z ]+)/g;
 const CURRENT: Record<string, string> = { "1h": "this hour", "1d": "today", "1mo": "this month" };
 
-export function describeThreshold(measurement: Measurement, threshold: number): string {
+export function describeThreshold(measurement: Pick<Measurement, "comparator" | "unit">, threshold: number): string {
   return `${COMPARATORS[measurement.comparator][0]} ${amount(threshold, measurement.unit, exact)}`;
 }
 
@@ -37,13 +35,11 @@ function describeComparison(measurement: Measurement, value: number, state: Stat
   return `${warns ? `, ${describeThreshold(measurement, warning)}` : ""}; alerts ${describeThreshold(measurement, critical)}`;
 }
 
-export function describeState({ measurement, state, reason }: Omit<GroupState, "since" | "group">): string {
-  const parts = [...reason.matchAll(PART)];
-  if (!measurement && parts.length > 1) {
-    const alerting = parts.filter(([, partState]) => partState === "ALERT").length;
-    if (parts.every(([, partState]) => partState === "ALERT" || partState === "OK"))
-      return `Parts that alert: ${alerting} of ${parts.length}`;
-  }
+export function describeState({
+  measurement,
+  state,
+  reason,
+}: Pick<GroupState, "measurement" | "state" | "reason">): string {
   // An incomplete window has a value, but that does not decide the state.
   if (!measurement || reason.startsWith("incomplete")) return reason;
   const { value, unit, window, aggregator } = measurement;

@@ -3,7 +3,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { exact, NONE, percent, ratio } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { Burn, BurnWindow, SloStatus } from "../data/types.ts";
-import { Badge } from "../ui/parts.tsx";
+import { Badge, Muted } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 
 function Value({
@@ -116,6 +116,7 @@ export function BurnSum({ burn, bare = false }: { burn: Burn; bare?: boolean }):
         <header>
           <Badge state={burn.state} />
           <a href={link(["monitors", String(burn.monitor_id)])}>{burn.monitor_name}</a>
+          <Muted muted={(burn.part_of ?? burn).muted} />
         </header>
       )}
       <Scroll label={`Windows of ${burn.monitor_name}`}>

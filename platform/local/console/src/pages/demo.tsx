@@ -6,8 +6,9 @@ import { ago, count, exact } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { answered, DEMO, failures, findPress, forgetPresses, press } from "../data/presses.ts";
 import { link } from "../data/router.ts";
+import type { Muting } from "../data/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
-import { Badge, Loaded, Panel, Time } from "../ui/parts.tsx";
+import { Badge, Loaded, Muted, Panel, Time } from "../ui/parts.tsx";
 import type { Marker } from "../ui/plot.ts";
 import { Heading } from "../ui/shell.tsx";
 import { type Release, ReleaseVerdict } from "./release.tsx";
@@ -18,6 +19,9 @@ interface Fault {
   description: string;
   since: number | null;
   is_paging: boolean;
+  /** Whether its SLO counts no events. */
+  is_idle: boolean;
+  muted: Muting;
   wait_s: number | null;
 }
 
@@ -41,7 +45,7 @@ interface Kpi {
 
 interface Story {
   faults: Fault[];
-  pages: { monitor_id: string; at: number; title: string; text: string; is_firing: boolean }[];
+  pages: { monitor_id: string; at: number; title: string; text: string; is_firing: boolean; muted: Muting }[];
   message: Message | null;
   open_incidents: Message[];
   last_message: Message | null;
@@ -88,7 +92,8 @@ export function DemoPage(): JSX.Element {
                   <li key={fault.name}>
                     <Switch id={fault.name} path={`faults/${fault.name}`} on={!!fault.since} />
                     <div>
-                      <label for={fault.name}>{fault.title}</label> <small>{describeWait(fault)}</small>
+                      <label for={fault.name}>{fault.title}</label> <small>{describeWait(fault)}</small>{" "}
+                      <Muted muted={fault.muted} />
                       <p class="muted">{fault.description}</p>
                       <Failure path={`faults/${fault.name}`} />
                     </div>
@@ -147,9 +152,11 @@ function Failure({ path }: { path: string }): JSX.Element | null {
   );
 }
 
-function describeWait({ since, is_paging, wait_s }: Fault): string {
+function describeWait({ since, is_paging, is_idle, muted, wait_s }: Fault): string {
   const on = since ? `on for ${ago(since)}; ` : "";
+  if (muted) return `${on}nobody is paged`;
   if (is_paging) return since ? `${on}its page is on` : "its SLO pages already";
+  if (is_idle) return `${on}no request arrives, so it cannot page`;
   if (wait_s === null) return `${on}the wait is not known yet`;
   return `${on}pages in ${about(wait_s)}`;
 }
@@ -228,7 +235,7 @@ function Chain({ story }: { story: Story }): JSX.Element {
 function describeRecovery({ recovery_s, last_message, pages }: Story, broken: boolean): string {
   if (recovery_s === null) return last_message?.title ?? (pages.length ? "No page is on any more." : "No page is on.");
   if (broken) return `If you stop the fault now, the last page ends in ${about(recovery_s)}.`;
-  return `No fault is on. The last page ends in ${about(recovery_s)}, when its window has few enough failures. “Start again” does not wait for that.`;
+  return `No fault is on. The last page ends in ${about(recovery_s)}, when its window has few enough failed or slow requests. “Start again” does not wait for that.`;
 }
 
 function Step({
@@ -247,10 +254,11 @@ function Step({
   );
 }
 
-function PageTitle({ monitor_id, title, is_firing }: Story["pages"][number]): JSX.Element {
+function PageTitle({ monitor_id, title, is_firing, muted }: Story["pages"][number]): JSX.Element {
   return (
     <p>
-      <Badge state={is_firing ? "ALERT" : "OK"} /> <a href={link(["monitors", monitor_id])}>{title}</a>
+      <Badge state={is_firing ? "ALERT" : "OK"} /> <a href={link(["monitors", monitor_id])}>{title}</a>{" "}
+      <Muted muted={muted} />
     </p>
   );
 }

@@ -1,4 +1,6 @@
+import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
+import { Note } from "../board/note.tsx";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { dataEnd } from "../data/contents.ts";
 import { ago, plural } from "../data/format.ts";
@@ -10,10 +12,10 @@ import { headline } from "../investigation/parts.tsx";
 import { findJourney } from "../journey/parts.tsx";
 import { History } from "../monitor/history.tsx";
 import { CauseView, Investigate } from "../monitor/incident.tsx";
-import { MessageText } from "../monitor/message.tsx";
+import { MuteButtons } from "../monitor/mute.tsx";
 import { MonitorRows } from "../monitor/rows.tsx";
 import { describeState } from "../monitor/sentence.ts";
-import { Badge, Empty, Fact, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
+import { Badge, Empty, Fact, Fold, Loaded, Muted, Panel, Tags, Time } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
@@ -25,7 +27,8 @@ const locate = (id: string | number, cause?: "false"): string =>
 
 export function MonitorPage({ id }: { id: string }): JSX.Element {
   const path = locate(id, "false");
-  const live = useLive<Page>(path, () => path);
+  const changes = useSignal(0);
+  const live = useLive<Page>(`${path} ${changes.value}`, () => path);
   const data = live.data;
   return (
     <>
@@ -33,60 +36,55 @@ export function MonitorPage({ id }: { id: string }): JSX.Element {
         <Investigate monitor={id} />
         {data?.evidence && <Evidences evidence={data.evidence} />}
       </Heading>
-      <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
+      <Loaded live={live}>{(page) => <Detail page={page} reload={() => (changes.value += 1)} />}</Loaded>
     </>
   );
 }
 
-function Detail({ page }: { page: Page }): JSX.Element {
-  const { measurement, monitor } = page;
+function Detail({ page, reload }: { page: Page; reload: () => void }): JSX.Element {
+  const { measurement, monitor, parts, evidence } = page;
   const range = rangeOf(place.value.query, (measurement?.window.length_s ?? 0) > 3600 ? 86_400 : 3600);
   const journey = findJourney([...page.group, ...monitor.tags]);
+  const hasChart = measurement !== null || monitor.type === "slo alert";
   return (
     <>
       <div class="headline">
         <dl>
-          <div>
-            <dt>State</dt>
-            <dd>
-              <Badge state={page.state} />
-            </dd>
-          </div>
-          <div>
-            <dt>Since</dt>
-            <dd>
-              <Time at={page.since} /> {page.since !== null && <span class="muted">({ago(page.since)})</span>}
-            </dd>
-          </div>
-          <div>
-            <dt>Last evaluation</dt>
-            <dd>
-              <Time at={page.evaluation.at} />
-            </dd>
-          </div>
-          {page.slo_id && (
-            <div>
-              <dt>SLO</dt>
-              <dd>
-                <a href={link(["slos", page.slo_id])}>{page.slo_name ?? page.slo_id}</a>
-              </dd>
-            </div>
-          )}
+          <Fact name="State">
+            <Badge state={page.state} />
+            <Muted muted={page.muted} />
+          </Fact>
+          <Fact name="Since">
+            <Time at={page.since} /> {page.since !== null && <span class="muted">({ago(page.since)})</span>}
+          </Fact>
+          <Fact name="Last evaluation">
+            <Time at={page.evaluation.at} />
+          </Fact>
+          <Fact name="SLO">
+            {page.slo_id && <a href={link(["slos", page.slo_id])}>{page.slo_name ?? page.slo_id}</a>}
+          </Fact>
           <Fact name="Journey">{journey && <a href={journey.href}>{journey.name}</a>}</Fact>
         </dl>
+        <MuteButtons page={page} done={reload} />
       </div>
-      <Panel title="Reason" aside={measurement && <RangePicker range={range} />}>
+      {page.part_of && (
+        <Panel title="It notifies only through">
+          <MonitorRows rows={[page.part_of]} />
+        </Panel>
+      )}
+      <Panel title="Reason" aside={(hasChart || parts.length > 0) && <RangePicker range={range} />}>
         <p class="reason">
           {page.group.length > 0 && `${page.group.join(", ")}: `}
           {describeState(page)}
         </p>
-        {measurement ? (
-          <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} />
-        ) : page.parts.length > 0 ? (
-          <MonitorRows rows={page.parts} />
-        ) : (
-          <Values page={page} />
-        )}
+        {hasChart && <History id={monitor.id} evidence={evidence} range={range} />}
+        {parts.map((part) => (
+          <div key={part.id} class="part">
+            <MonitorRows rows={[part]} />
+            <History id={part.id} evidence={evidence} range={range} />
+          </div>
+        ))}
+        {!measurement && monitor.type !== "composite" && <Values page={page} />}
       </Panel>
       {(page.state === "ALERT" || page.state === "WARN") && <CausePanel id={monitor.id} />}
       {page.group_count > 1 && <Groups page={page} />}
@@ -102,21 +100,28 @@ function Detail({ page }: { page: Page }): JSX.Element {
             )
           }
         >
-          <pre class="code">{page.monitor.query}</pre>
+          <pre class="code">{nameParts(page)}</pre>
         </Panel>
-        <Panel title="Message">
-          {page.monitor.message ? (
-            <pre class="code">
-              <MessageText text={page.monitor.message} />
-            </pre>
-          ) : (
-            <p class="muted">This monitor has no message.</p>
+        <Panel title={page.message.is_current ? "Message" : "Message, if it alerted with the current values"}>
+          {page.message.text ? <Note content={page.message.text} /> : <p class="muted">This alert has no message.</p>}
+          {monitor.message && (
+            <Fold summary="Template">
+              <pre class="code">{monitor.message}</pre>
+            </Fold>
           )}
         </Panel>
       </div>
       <Tags tags={page.monitor.tags} />
     </>
   );
+}
+
+/** The query, with names in place of the IDs of its parts. */
+function nameParts({ monitor, parts }: Page): string {
+  return monitor.query.replace(/\d+/g, (id) => {
+    const part = parts.find((each) => String(each.id) === id);
+    return part ? `“${part.name}”` : id;
+  });
 }
 
 /** It has a request of its own, so that the page does not wait for the analysis. */
@@ -144,7 +149,9 @@ function Groups({ page }: { page: Page }): JSX.Element {
         {page.groups.map((group) => (
           <li key={group.group.join()}>
             <Badge state={group.state} />
-            <span>{group.group.join(", ")}</span>
+            <span>
+              {group.group.join(", ")} <Muted muted={group.muted} />
+            </span>
             <span>{describeState(group)}</span>
             <a href={tracesOf(group.evidence)}>Traces</a>
           </li>
@@ -187,6 +194,7 @@ function Values({ page }: { page: Page }): JSX.Element | null {
       budget,
       state: page.state,
       since: page.since,
+      muted: page.muted,
       long,
       short,
     };

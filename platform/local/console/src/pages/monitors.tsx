@@ -55,7 +55,7 @@ export function MonitorsPage(): JSX.Element {
   );
 }
 
-/** Monitors by SLO, or else by service. Groups that need attention come first and are open. */
+/** Monitors by SLO, or else by service. Groups that need attention come first; they and muted ones are open. */
 function Groups({ rows, filtered }: { rows: MonitorRow[]; filtered: boolean }): JSX.Element {
   if (rows.length === 0) return <Empty title="No monitor matches the filter" />;
   const sloOf = (row: MonitorRow): string | null => (place.value.query.get("by") === "service" ? null : row.slo_name);
@@ -98,7 +98,12 @@ function Groups({ rows, filtered }: { rows: MonitorRow[]; filtered: boolean }): 
               key={key}
               class="fold monitor-group"
               summary={summary}
-              open={filtered || rows.length <= FEW || !["OK", "NO DATA"].includes(worst.state)}
+              open={
+                filtered ||
+                rows.length <= FEW ||
+                !["OK", "NO DATA"].includes(worst.state) ||
+                members.some((row) => row.muted)
+              }
             >
               <MonitorRows rows={members} />
             </Fold>

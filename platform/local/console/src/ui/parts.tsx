@@ -5,7 +5,7 @@ import type { AskError } from "../data/api.ts";
 import { hue } from "../data/contents.ts";
 import { exact, full, moment } from "../data/format.ts";
 import type { Live } from "../data/live.ts";
-import type { SloState, State } from "../data/types.ts";
+import type { Muting, SloState, State } from "../data/types.ts";
 
 type Tone = "ok" | "warn" | "bad" | "none" | "odd";
 /** The colour, the word and the sign of a badge. */
@@ -35,6 +35,10 @@ export function SignBadge({ look: [tone, word, sign] }: { look: Look }): JSX.Ele
       <span aria-hidden="true">{sign}</span> {word}
     </span>
   );
+}
+
+export function Muted({ muted }: { muted: Muting }): JSX.Element | null {
+  return muted && <span class="badge odd">Muted {muted.until ? `until ${moment(muted.until)}` : "without end"}</span>;
 }
 
 /** An entry of a description list, left out if it has no value. */

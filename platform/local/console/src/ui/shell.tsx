@@ -59,7 +59,9 @@ export function total(counters: Counters): Counter {
 }
 
 export function Shell({ children }: { children: ComponentChildren }): JSX.Element {
-  const first = place.value.path[0] ?? "";
+  const [asked = ""] = place.value.path;
+  // Without a demo, its address shows the overview.
+  const first = asked === "demo" && !hasDemo.value ? "" : asked;
   const here = PARENTS.get(first) ?? first;
   const section = SECTIONS.find(({ pages }) => pages.some(([path]) => path === here));
   const tabs = SECTIONS.slice(hasDemo.value ? 0 : 1).map(({ label, pages }): Tab => [pages[0]?.[0] ?? "", label]);

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { period } from "../data/format.ts";
 import type { SloRow } from "../data/types.ts";
-import { Badge } from "./parts.tsx";
+import { Badge, Muted } from "./parts.tsx";
 
 const DAY_S = 86_400;
 
@@ -21,7 +21,8 @@ export function SloBadge({ row }: { row: SloRow }): JSX.Element {
   if (row.alerting.length > 0) {
     return (
       <>
-        <Badge state={row.paging ? "ALERT" : "WARN"} text={row.paging ? "Paging" : "Alerting"} />
+        <Badge state={row.paging ? "ALERT" : "WARN"} text={row.paging ? "Paging" : "Alerting"} />{" "}
+        <Muted muted={row.muted} />
         {row.state === "breached" && <small class="muted">&nbsp;breached</small>}
       </>
     );

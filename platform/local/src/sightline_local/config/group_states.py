@@ -1,7 +1,7 @@
 """The states of monitors, their transitions, and events."""
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any
 
@@ -77,8 +77,9 @@ class GroupStates:
         with self._database.transaction() as db:
             for monitor_id, update in updates.items():
                 _save(db, monitor_id, update.group_states)
+                sent = {frozenset(told.group) for told in update.notifications if not told.muted}
                 for transition in update.transitions:
-                    _insert_transition(db, monitor_id, transition)
+                    _insert_transition(db, monitor_id, transition, is_sent=_is_sent(transition, sent))
                 if update.transitions:
                     db.execute(
                         "DELETE FROM transition WHERE monitor_id = ? AND id NOT IN"
@@ -200,7 +201,13 @@ def _save(db: sqlite3.Connection, monitor_id: str, group_states: Mapping[Group, 
         )
 
 
-def _insert_transition(db: sqlite3.Connection, monitor_id: str, transition: Transition) -> None:
+def _is_sent(transition: Transition, sent: Collection[frozenset[str]]) -> bool:
+    """Whether one of the groups that were notified is its own. With `notify_by`, they have only some of its tags."""
+    tags = frozenset(transition.group)
+    return transition.notifies and (tags in sent or any(map(tags.issuperset, sent)))
+
+
+def _insert_transition(db: sqlite3.Connection, monitor_id: str, transition: Transition, *, is_sent: bool) -> None:
     db.execute(
         "INSERT INTO transition (monitor_id, at, before, after, reason, facts, notified, tags)"
         " VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
@@ -211,7 +218,7 @@ def _insert_transition(db: sqlite3.Connection, monitor_id: str, transition: Tran
             transition.after,
             transition.reason,
             _json(transition.values),
-            transition.notifies,
+            is_sent,
             json.dumps(transition.group),
         ),
     )

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from typing import Any
 
-from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.interface import CheckSource, EventSource, Group, MonitorResult, Sources
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
@@ -19,6 +18,7 @@ from sightline_local.config.group_states import Event, GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.corrections import find_corrections
 from sightline_local.evaluator.downtimes import ActiveDowntimes
+from sightline_local.evaluator.parts import name_parts, read_part_values
 from sightline_local.evaluator.webhook_payload import Notification, render_notification
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.metric_source import StoreSource
@@ -61,16 +61,6 @@ class _Snapshot:
 def _sort_by_dependency(monitors: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Return the monitors, composite monitors last, since they depend on the others."""
     return sorted(monitors, key=lambda monitor: monitor["type"] == "composite")
-
-
-def _read_part_values(monitor: Mapping[str, Any], snapshot: _Snapshot) -> dict[str, Any]:
-    """Return the values of a composite monitor's parts by letter, in the order of its query."""
-    result = {}
-    for letter, monitor_id in zip("abcdefghij", dict.fromkeys(list_part_ids(monitor)), strict=False):
-        group_state = worst_group(snapshot.group_states.get(monitor_id, {}))
-        if group_state is not None:
-            result[letter] = group_state.values.get("value")
-    return result
 
 
 @dataclass(slots=True)
@@ -159,12 +149,14 @@ class Evaluator:
             before, rules = snapshot.group_states.get(key, {}), self._rules_of(key, monitor)
             result = self._evaluate(monitor, sources, now)
             update = updates[key] = advance(before, result, rules, downtimes.match(monitor))
-            part_values = _read_part_values(monitor, snapshot) if update.notifications else {}
+            part_values = read_part_values(monitor, snapshot.group_states) if update.notifications else {}
             snapshot.group_states[key] = dict(update.group_states)
             for notification in update.notifications:
                 if notification.muted:
                     continue
-                payload = render_notification(monitor, notification, part_values, notification_rules)
+                reason = name_parts(monitor, notification.group_state.reason, snapshot.monitors.get)
+                named = replace(notification, group_state=replace(notification.group_state, reason=reason))
+                payload = render_notification(monitor, named, part_values, notification_rules)
                 notifications.append(payload)
                 tags = (*monitor["tags"], *notification.group)
                 events.append(Event(now * 1000, payload.title, payload.text, "monitor", key, notification.after, tags))

@@ -1,5 +1,6 @@
-"""Explains the state of a monitor: what was measured, its values over time, and which requests it is about."""
+"""Explains the state of a monitor: what was measured, its message, and which requests it is about."""
 
+import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass
@@ -7,17 +8,22 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula_alert import FormulaWatch
-from sightline_datadog.evaluate.interface import Group, Sources
+from sightline_datadog.evaluate.group_state import Muting
+from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.message import message
 from sightline_datadog.evaluate.metric_alert import MetricWatch
 from sightline_datadog.evaluate.search_alert import SearchWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_datadog.evaluate.states import GroupState
+from sightline_datadog.evaluate.states import GroupState, Notification, Occasion, State
 from sightline_datadog.evaluate.tag_filters import by_key
+from sightline_datadog.evaluate.thresholds import read_thresholds
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import tree
+from sightline_local.evaluator.parts import FindMonitor, name_parts
 from sightline_local.metric_metadata import Metadata, Unit, read_fixed_tags
 from sightline_local.web import slo_figures
+from sightline_local.web.mutes import describe_muting
 
 if TYPE_CHECKING:
     from sightline_datadog.evaluate.monitor import Monitor
@@ -27,6 +33,7 @@ _ThresholdWatch = MetricWatch | SearchWatch | FormulaWatch
 _DEFAULT_WINDOW_S = 3600
 _MILLISECONDS = {"second": 1000, "millisecond": 1, "microsecond": 1e-3, "nanosecond": 1e-6}
 _MAX_REQUEST_MS = 86_400_000
+_DECIDED_PARTS = re.compile(r"\d+ is (OK|ALERT)(, \d+ is (OK|ALERT))+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +46,8 @@ class Explanation:
     state: GroupState | None
     slo: Mapping[str, Any] | None
     metadata: Metadata
+    muting: Muting | None
+    find_monitor: FindMonitor
 
     @property
     def windows_s(self) -> tuple[int, int]:
@@ -54,6 +63,11 @@ class Explanation:
         """Whether the group is in ALERT or WARN."""
         return self.state is not None and self.state.state in FIRING
 
+    @property
+    def is_notifying(self) -> bool:
+        """Whether the group is in a state for which it notifies, which may be NO DATA, and is not muted."""
+        return self.state is not None and self.state.told is self.state.state and self.muting is None
+
     def describe_state(self) -> dict[str, Any]:
         """Return the state of the group in the format of the API."""
         state = self.state
@@ -61,9 +75,40 @@ class Explanation:
             "group": self.group,
             "state": state.state if state else "NO DATA",
             "since": state.since * 1000 if state else None,
-            "reason": state.reason if state else "not evaluated yet",
+            "reason": self._describe_reason(),
             "measurement": self._describe_measurement(),
+            "muted": describe_muting(self.muting),
         }
+
+    def _describe_reason(self) -> str:
+        if self.state is None:
+            return "not evaluated yet"
+        reason = self.state.reason
+        if _DECIDED_PARTS.fullmatch(reason):
+            return f"Parts that alert: {reason.count('ALERT')} of {reason.count(' is ')}"
+        return name_parts(self.body, reason, self.find_monitor)
+
+    def render_message(self, part_values: Mapping[str, Any], now: int) -> dict[str, Any]:
+        """Return the message with the current values: that of its state if it notifies for it, else that of ALERT."""
+        state = self.state or GroupState(State.NO_DATA, now, now)
+        is_current = state.told is state.state
+        after = state.state if is_current else State.ALERT
+        notification = Notification(state.at, self.group, State.OK, after, Occasion.TRANSITION, state)
+        return {"text": message(self.body, notification, part_values).text, "is_current": is_current}
+
+    def describe_scale(self) -> dict[str, Any] | None:
+        """Return the thresholds, unit and window of its chart; None if it compares no value."""
+        watch = self.monitor.watch
+        if isinstance(watch, _ThresholdWatch):
+            thresholds = watch.thresholds
+        elif isinstance(watch, SloWatch):
+            try:
+                thresholds = read_thresholds(watch.query.comparator, watch.query.threshold, watch.options)
+            except NotEvaluatedError:
+                return None
+        else:
+            return None
+        return {**asdict(thresholds), "unit": asdict(self._find_unit()), "window_s": self.windows_s[0]}
 
     def describe_row(self) -> dict[str, Any]:
         """Return the monitor with the state of the group, as a row of a list."""
@@ -135,6 +180,8 @@ class Explanation:
             return Unit("span" if self._is_on_spans else "log line" if watch.query.source == "logs" else "event")
         if isinstance(watch, SearchWatch) and watch.measure == "@duration" and watch.method != "cardinality":
             return Unit("nanosecond")
+        if isinstance(watch, SloWatch) and isinstance(watch.query, tree.ErrorBudget):
+            return Unit("percent")
         return Unit()
 
     def _find_slow_ms(self) -> float | None:
@@ -159,13 +206,3 @@ class Explanation:
             values.append(read_fixed_tags(watch.query.where).get(key, ""))
         values += by_key([*self.body["tags"], *(self.slo["tags"] if self.slo else ())]).get(key, ())
         return next(filter(None, values), "")
-
-
-def evaluate_history(monitor: Monitor, sources: Sources, seconds: Sequence[int]) -> dict[Group, list[float | None]]:
-    """Return the value of each group at each of the Unix seconds, as the evaluator computes it; None without data."""
-    lines: dict[Group, list[float | None]] = {}
-    for position, second in enumerate(seconds if isinstance(monitor.watch, _ThresholdWatch) else ()):
-        for group, evaluation in monitor.evaluate(sources, second).groups.items():
-            if not evaluation.missing and "value" in evaluation.values:
-                lines.setdefault(group, [None] * len(seconds))[position] = evaluation.values["value"]
-    return lines

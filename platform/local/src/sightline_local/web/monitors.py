@@ -18,12 +18,15 @@ from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_investigation.output.json_fields import to_fields
 from sightline_local.api.responses import ApiError, respond
 from sightline_local.evaluation_sources import open_sources
+from sightline_local.evaluator.parts import FindMonitor, name_parts, read_part_values
 from sightline_local.metric_metadata import Metadata
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.alert_groups import Alert, Investigator, list_alerts, read_symptom
 from sightline_local.web.investigation import answer_request, group_alerts
-from sightline_local.web.monitor_explanation import FIRING, Explanation, evaluate_history
+from sightline_local.web.monitor_explanation import FIRING, Explanation
+from sightline_local.web.monitor_history import evaluate_history
+from sightline_local.web.mutes import Mutes, list_own_downtimes
 from sightline_local.web.parameters import read_end_s, read_window
 
 if TYPE_CHECKING:
@@ -103,6 +106,8 @@ class MonitorPages:
         wants_cause = request.query_params.get("cause") != "false"
         incidents = self._investigator.find_incidents(list_alerts([worst], end)) if wants_cause else []
         parts = [part for part in dict.fromkeys(list_part_ids(worst.body)) if backend.objects.get("monitor", part)]
+        composite = backend.objects.derive("monitor", slo_figures.find_composites).get(str(row["id"]))
+        part_values = read_part_values(worst.body, backend.group_states.every(parts))
         return respond(
             {
                 "monitor": worst.body,
@@ -119,7 +124,14 @@ class MonitorPages:
                 "metric_query": canonical(query.expression) if isinstance(query, tree.MetricAlert) else None,
                 "group_count": len(groups),
                 "parts": [self._explain_one(part)[0].describe_row() for part in parts],
-                "transitions": backend.group_states.transitions(str(row["id"])),
+                "part_of": self._explain_one(str(composite["id"]))[0].describe_row() if composite else None,
+                "message": worst.render_message(part_values, backend.now_s()),
+                "can_mute": not composite and any(group.is_notifying for group in groups),
+                "own_downtimes": list_own_downtimes(backend, worst.body),
+                "transitions": [
+                    transition | {"reason": name_parts(worst.body, transition["reason"], worst.find_monitor)}
+                    for transition in backend.group_states.transitions(str(row["id"]))
+                ],
                 "slo_id": row["slo_id"],
                 "slo_name": row["slo_name"],
                 "evidence": worst.find_trace_filter(end),
@@ -134,11 +146,12 @@ class MonitorPages:
         points = _POINTS if len(groups) <= MAX_GROUPS else _POINTS_OF_MANY_GROUPS
         step = -(-window // points // SLICE_S) * SLICE_S
         seconds = [*range(max(end - window, 0) // step * step + step, end, step), end]
+        scale = groups[0].describe_scale()
         with open_sources(self._backend) as sources:
-            lines = evaluate_history(groups[0].monitor, sources, seconds)
+            lines = evaluate_history(groups[0].monitor, sources, seconds) if scale else {}
         ordered = [group for group in dict.fromkeys([*(known.group for known in groups), *lines]) if group in lines]
         shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
-        return respond({"seconds": seconds, "lines": shown, "line_count": len(lines)})
+        return respond({"seconds": seconds, "lines": shown, "line_count": len(lines), "scale": scale})
 
     def _list_alerts(self) -> list[Alert]:
         firing = (group for groups in self._explain_all(firing=True) for group in groups)
@@ -150,11 +163,12 @@ class MonitorPages:
         states, metadata = backend.group_states.every(), Metadata(backend)
         slos = {slo["id"]: slo for slo in backend.objects.all("slo")}
         monitors = {str(body["id"]): body for body in backend.objects.all("monitor")}
+        mutes = Mutes(backend)
         for monitor_id, body in monitors.items():
             groups = states.get(monitor_id, {})
             if not firing or any(group.state in FIRING for group in groups.values()):
                 slo_id = slo_figures.find_slo_id(body, monitors.get)
-                yield _explain(body, groups, slos.get(slo_id), metadata)
+                yield _explain(body, groups, slos.get(slo_id), metadata, mutes=mutes, find_monitor=monitors.get)
 
     def _explain_one(self, monitor_id: str) -> list[Explanation]:
         backend = self._backend
@@ -164,13 +178,33 @@ class MonitorPages:
         find_monitor = partial(backend.objects.get, "monitor")
         slo_id = slo_figures.find_slo_id(body, find_monitor)
         slo = backend.objects.get("slo", slo_id) if slo_id else None
-        return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))
+        states = backend.group_states.groups(monitor_id)
+        return _explain(body, states, slo, Metadata(backend), mutes=Mutes(backend), find_monitor=find_monitor)
 
 
 def _explain(
-    body: Mapping[str, Any], states: Mapping[Group, GroupState], slo: Mapping[str, Any] | None, metadata: Metadata
+    body: Mapping[str, Any],
+    states: Mapping[Group, GroupState],
+    slo: Mapping[str, Any] | None,
+    metadata: Metadata,
+    *,
+    mutes: Mutes,
+    find_monitor: FindMonitor,
 ) -> list[Explanation]:
-    """Return at least one group of a monitor: the worst first, then the others that fire."""
-    monitor, worst = prepare(body), worst_group(states)
-    groups = [Explanation(body, monitor, group, states.get(group), slo, metadata) for group in states or [()]]
-    return sorted(groups, key=lambda group: (group.state is not worst, not group.is_firing, group.group))
+    """Return at least one group of a monitor: the worst first, then the others that fire.
+
+    Among the worst, one that is not muted comes first, so that a muted group does not pass for a muted monitor.
+    """
+    monitor = prepare(body)
+    worst = worst_group(states)
+    find_muting = mutes.match(body)
+    groups = [
+        Explanation(body, monitor, group, states.get(group), slo, metadata, find_muting(group), find_monitor)
+        for group in states or [()]
+    ]
+
+    def rank(group: Explanation) -> tuple[bool, bool, bool, bool, Group]:
+        is_milder = group.state is not None and worst is not None and group.state.state is not worst.state
+        return is_milder, not group.is_firing, group.muting is not None, group.state is not worst, group.group
+
+    return sorted(groups, key=rank)

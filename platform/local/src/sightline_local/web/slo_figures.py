@@ -19,6 +19,7 @@ from sightline_datadog.rhythm import HISTORY_S, is_usual_pause
 from sightline_local.slo_statuses import compute_statuses
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.metric_source import StoreSource
+from sightline_local.web.mutes import Mutes
 
 Queries = Mapping[str, Sequence[tree.MetricQuery]]
 """The metric queries of each SLO, by its ID."""
@@ -33,8 +34,10 @@ def list_slos(
     group_states: Mapping[str, GroupState],
     now: int,
     sources: Sources,
+    *,
+    mutes: Mutes,
 ) -> list[dict[str, Any]]:
-    """Return a row per SLO."""
+    """Return a row per SLO. Its `muted` is that of its firing pages, or else of its other alerts."""
     alerting: dict[str, list[Mapping[str, Any]]] = {}
     for monitor in monitors:
         group_state = group_states.get(str(monitor["id"]))
@@ -51,7 +54,7 @@ def list_slos(
     extents = _find_extents(queries, now, sources.metrics)
     partial = _find_partial_data(counts, queries, extents) if isinstance(sources.metrics, StoreSource) else {}
     rows = [
-        _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []))
+        _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []), mutes)
         | {"partial_data_s": partial.get(slo["id"])}
         for slo in slos
     ]
@@ -70,7 +73,9 @@ def _has_stopped(queries: Sequence[tree.MetricQuery], now: int, source: MetricSo
     return not is_usual_pause(list_times(HISTORY_S, 3600), list_times(86400, 300), now)
 
 
-def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def _row(
+    slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[Mapping[str, Any]], mutes: Mutes
+) -> dict[str, Any]:
     """Return a row; `measured` is the reason as text if the SLO cannot be evaluated."""
     status = measured[0] if measured and not isinstance(measured, str) else None
     return {
@@ -85,7 +90,13 @@ def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequenc
         "tags": slo["tags"],
         "alerting": [monitor["name"] for monitor in alerting],
         "paging": any(map(is_paging, alerting)),
+        "muted": mutes.describe(_list_urgent(alerting)),
     }
+
+
+def _list_urgent(monitors: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
+    """Return those that page; all if none does."""
+    return [monitor for monitor in monitors if is_paging(monitor)] or monitors
 
 
 def find_slo_id(monitor: Mapping[str, Any], find: Callable[[str], Mapping[str, Any] | None]) -> str | None:

@@ -17,6 +17,7 @@ from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 from sightline_local.config.objects import Index
 from sightline_local.evaluation_sources import open_sources
 from sightline_local.web import PREFIX, slo_figures
+from sightline_local.web.mutes import Mutes
 from sightline_local.web.parameters import read_end_s
 
 if TYPE_CHECKING:
@@ -66,7 +67,9 @@ class SloPages(Handlers):
         backend = self._backend
         slos, monitors = backend.objects.all("slo"), backend.objects.all("monitor")
         with open_sources(backend) as sources:
-            return slo_figures.list_slos(slos, monitors, backend.group_states.all(), backend.now_s(), sources)
+            return slo_figures.list_slos(
+                slos, monitors, backend.group_states.all(), backend.now_s(), sources, mutes=Mutes(backend)
+            )
 
     def _find_monitors(self, body: Mapping[str, Any]) -> list[dict[str, Any]]:
         keys = filter(None, (body["id"], slo_figures.find_slo_tags(body)))
@@ -79,6 +82,7 @@ class SloPages(Handlers):
             "monitor_name": monitor["name"],
             "state": group_state.state if group_state else "NO DATA",
             "since": group_state.since * 1000 if group_state else None,
+            "muted": Mutes(self._backend).describe([monitor]),
         }
 
     def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
@@ -86,7 +90,7 @@ class SloPages(Handlers):
         monitors = self._find_monitors(body)
         group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
         with open_sources(backend) as sources:
-            return slo_figures.list_slos([body], monitors, group_states, now, sources)[0]
+            return slo_figures.list_slos([body], monitors, group_states, now, sources, mutes=Mutes(backend))[0]
 
     def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
         body = self._backend.objects.get("slo", slo_id)
