@@ -191,7 +191,7 @@ def test_only_the_good_version_is_promoted(user):
 
     # An error of the judge would also abort a release.
     assert [answers[service]["verdict"] for service in SERVICES] == ["no_worse", "worse", "worse"]
-    assert "more bad events" in answers["failing"]["summary"]
+    assert "more failed requests" in answers["failing"]["summary"]
     assert "has restarted" in answers["crashing"]["summary"]
     assert answers["crashing"]["slos"][0]["new"]["bad"] == 0
     ((pod, count),) = ((pod, count) for pod, count in restarts.items() if count)

@@ -21,7 +21,7 @@ OUTAGE = stable(0, 450, first=9, last=7)
     ("traffic", "verdict", "said"),
     {
         "as good": ([stable(), new()], NO_WORSE, "within the tolerance of 1.0 in 1 SLO"),
-        "tenfold": ([stable(), new(bad=5)], WORSE, "more bad events than 1.0"),
+        "tenfold": ([stable(), new(bad=5)], WORSE, "worse than 1.0: it has more failed requests in"),
         "the row": ([stable(90, 0, 70), new(10, 3, 10)], WORSE, "billing-availability"),
         "measurably worse, within the tolerance": ([stable(90_000, 90), new(10_000, 60)], NO_WORSE, "within"),
         "few requests": ([stable(9, 0), new(1)], TOO_LITTLE, "more requests"),
@@ -32,8 +32,8 @@ OUTAGE = stable(0, 450, first=9, last=7)
         "shared outage": ([stable(), OUTAGE, new(), new(0, 55, 9, 7)], NO_WORSE, "within"),
         "outage reported earlier": ([stable(), stable(0, 450, 1), new(first=6), new(0, 50, 2)], TOO_LITTLE, ""),
         "uneven outage": ([stable(90_000), stable(0, 27_000, 15), new(10_000, 4500)], TOO_LITTLE, "an outage"),
-        "worse before an outage": ([stable(), OUTAGE, new(bad=10), new(0, 45, 9, 7)], WORSE, "more bad"),
-        "far worse in an outage": ([stable(), stable(0, 90, 15), new(bad=90)], WORSE, "more bad"),
+        "worse before an outage": ([stable(), OUTAGE, new(bad=10), new(0, 45, 9, 7)], WORSE, "more failed"),
+        "far worse in an outage": ([stable(), stable(0, 90, 15), new(bad=90)], WORSE, "more failed"),
         "a fix for an outage": ([stable(), stable(0, 450, 20), new()], NO_WORSE, "within"),
         "sends nothing": ([stable()], TOO_LITTLE, "sent nothing; the versions with requests are: 1.0"),
         "crashed at the start": ([stable(), new(last=15)], TOO_LITTLE, "no requests in the last 90 seconds"),
@@ -46,7 +46,7 @@ OUTAGE = stable(0, 450, first=9, last=7)
         "two outages before": ([stable(), stable(0, 800, 50, 49), stable(0, 800, 30, 29), new(bad=30)], WORSE, "more"),
         "no telemetry for a time": ([stable(last=30), stable(first=15), new(100, 0, 35, 30), new()], NO_WORSE, ""),
         "reports in turns": ([*(stable(1800, 8, 2 * at, 2 * at) for at in range(1, 40)),
-                              *(new(200, 50, 2 * at - 1, 2 * at - 1) for at in range(1, 8))], WORSE, "more bad"),
+                              *(new(200, 50, 2 * at - 1, 2 * at - 1) for at in range(1, 8))], WORSE, "more failed"),
         "another service counts the good": ([stable(bad=-100), new(bad=100)], TOO_LITTLE, "no SLO can be split"),
         "only health checks": ([stable(), new(endpoint="/healthz")], TOO_LITTLE, "health checks"),
         "health checks in both": ([stable(endpoint="/healthz"), new(endpoint="GET /metrics")], TOO_LITTLE, "scrapes"),
@@ -61,7 +61,7 @@ OUTAGE = stable(0, 450, first=9, last=7)
         "stable has no version": ([replace(stable(), version=""), new(bad=9)], WORSE, "than (no version)"),
         "no version at all": ([replace(stable(), version="")], TOO_LITTLE, "no SLO can be split"),
         "only failures lack a version": ([stable(bad=0), new(), Traffic("", 15, 1, 0, 50)], TOO_LITTLE, "no SLO can"),
-        "every event is bad in both": ([stable(bad=900), new(900, 900)], TOO_LITTLE, "allows every event"),
+        "every event is bad in both": ([stable(bad=900), new(900, 900)], TOO_LITTLE, "allows every request"),
     },
 )  # fmt: skip
 def test_verdict(traffic, verdict, said):
@@ -239,7 +239,7 @@ def test_names_stay_text_in_markdown():
     traffic = [replace(stable(endpoint=name), version=f"0{name}"), replace(new(bad=9, endpoint=name), version=name)]
     lines = format_markdown(look(indicator(*traffic, key=name), indicator(key=name, problem=name), version=name))
     html = markdown_it.MarkdownIt().enable("table").render("\n".join(lines))
-    assert [html.count(tag) for tag in ("<b>", "<a ", "<h1>", "<td>")] == [0, 0, 0, 5]
+    assert [html.count(tag) for tag in ("<b>", "<a ", "<h1>", "<td>")] == [0, 0, 0, 6]
     assert html.count("@all") == sum(part.partition("</code>")[0].count("@all") for part in html.split("<code>")[1:])
 
 

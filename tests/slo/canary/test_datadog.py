@@ -56,6 +56,13 @@ def test_exit_codes(canary, service, code, verdicts):
     assert (data["requests_needed"] is not None) == (service == "quiet")
 
 
+@pytest.mark.parametrize(
+    ("service", "counted"), [("failing", "failed requests"), ("slow", "requests slower than 300 ms")]
+)
+def test_the_verdict_names_what_became_worse(canary, service, counted):
+    assert f"it has more {counted} in {service}-" in canary(service)[1]["summary"]
+
+
 def test_rejections_are_found_beside_an_slo_of_latency(canary):
     code, data = canary("rejecting", "--slo", "rejecting-latency")
     assert (code, "(100 %) with 4xx" in data["summary"]) == (1, True)
@@ -137,7 +144,8 @@ def test_a_tenth_of_the_traffic_fails_three_in_ten_requests(canary, releases, tm
     assert (code, slo["new"], slo["stable"]) == (1, {"bad": 24, "total": 80}, {"bad": 0, "total": 720})
     assert canary("billing", version="1.0.0")[0] == 3
     assert run(["canary", "--service", "billing", "--version", "1.1.0"]) == 1
-    assert "billing-availability  worse    24 of 80 (30 %)  0 of 720 (0 %)  +0.3 points" in capsys.readouterr().out
+    row = "billing-availability  worse    failed requests  24 of 80 (30 %)  0 of 720 (0 %)  +0.3 points"
+    assert row in capsys.readouterr().out
     assert (tmp_path / "sightline.yaml").exists()
 
 

@@ -219,14 +219,17 @@ def test_a_small_service_goes_on_at_the_deadline_if_asked():
     assert look(slo, indicator(key="dead"), **TIMED_OUT).verdict is TOO_LITTLE
     report = look(slo, **TIMED_OUT)
     assert (report.verdict, report.is_final, report.slos[0].ruled_out) == (Verdict.NO_HARM_FOUND, True, 0.05)
-    assert "weaker than a pass: compared with 1.0, it only rules out 5 % more bad events" in report.summary
+    assert "weaker than a pass: compared with 1.0, it only rules out 5 % more failed requests" in report.summary
 
 
 @table(
     ("traffic", "said"),
     {
         "before the first request": ([stable(100, 0)], "If it gets a tenth of the traffic, 10 requests a minute"),
-        "in the warm-up": ([stable(90, 0), new(10, first=1)], "rule out 5 % more bad events; --tolerance 10 would"),
+        "in the warm-up": (
+            [stable(90, 0), new(10, first=1)],
+            "rule out 5 % more failed requests; --tolerance 10 would",
+        ),
         "hopeless": ([stable(2, 0)], "from a load test"),
         "enough": ([stable(), new(first=1)], None),
     },

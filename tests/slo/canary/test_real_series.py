@@ -215,7 +215,7 @@ def test_the_first_verdict(server, wait, *, service, options, verdict, minute, s
 @table(
     ("service", "version", "sli", "said"),
     {
-        "Istio": ("istio", "2", events(ISTIO["metric"], 'job="istio"'), "more bad events than 1"),
+        "Istio": ("istio", "2", events(ISTIO["metric"], 'job="istio"'), "than 1: it has more failed requests"),
         "nginx, whose second canary comes late": (
             "nginx",
             "shop-80",
@@ -239,7 +239,7 @@ def test_queries_of_a_team(server, wait, *, service, version, sli, said):
     ("service", "version", "verdict", "said"),
     {
         "only in staging, behind the gateway of both": ("gateway", "2", "too_little_data", "it has sent nothing"),
-        "callers in two namespaces": ("two-callers", "2", "worse", "more bad events than 1"),
+        "callers in two namespaces": ("two-callers", "2", "worse", "than 1: it has more failed requests"),
         "the version of a caller": ("only-the-caller", "2", "too_little_data", "it has sent nothing"),
         "the hash of a caller": ("only-the-caller", "6b7f9c5d4", "too_little_data", "it has sent nothing"),
         "calls that succeed": ("grpc-0", "2", "no_worse", ""),

@@ -1,6 +1,7 @@
 """The SLOs that Datadog or the local backend has, and their events by version."""
 
 import math
+import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -38,7 +39,9 @@ from sightline_slo.canary.indicators import (
 )
 from sightline_slo.canary.labels import read_hash, read_route, read_status
 from sightline_slo.canary.model import HOUR_S, NO_VERSION, Process, Question, Trace
+from sightline_slo.canary.wording import FAILED, name_beyond
 from sightline_slo.status.model import SloStatus, State, find_env, tag_value
+from sightline_slo.telemetry.metrics import METRICS
 
 if TYPE_CHECKING:
     from sightline_datadog.transport_protocol import Transport
@@ -64,6 +67,7 @@ _DISABLED_TAG = "disabled_tags"
 _MAX_ARRIVING = 0.01
 """The share of events by which two queries of one request may differ, because points are still arriving."""
 _MAX_SPANS = 50
+_TIMED = {name for name, metric in METRICS.items() if metric.unit == "s"}
 
 
 @dataclass
@@ -214,7 +218,23 @@ def _add_queries(indicator: Indicator, body: Mapping[str, Any]) -> Indicator:
     measured = frozenset(value for key, _, value in selected if key == "service")
     if isinstance(first := next(iter(total), None), tree.MetricQuery):
         indicator = _add_signal_terms(indicator, first)
-    return replace(indicator, budget=target.budget, bad=bad, total=total, measured=measured)
+    return replace(indicator, budget=target.budget, bad=bad, total=total, measured=measured, counted=_name_bad(bad))
+
+
+def _name_bad(bad: Terms) -> str:
+    """Return the name of what an SLO counts: requests beyond its limit, if it has one."""
+    for query in bad:
+        if not isinstance(query, tree.MetricQuery):
+            continue
+        is_in_seconds = is_trace_metric(query.metric) or query.metric in _TIMED or "seconds" in query.metric
+        unit_s = 1 if is_in_seconds else 0
+        # The total may count all values from 0 on.
+        if query.condition and query.condition.threshold > 0:
+            return name_beyond(query.condition.threshold, unit_s)
+        for bound in _list_fixed(query, "upper_bound"):
+            if re.fullmatch(r"\d+(\.\d+)?", bound):
+                return name_beyond(float(bound), unit_s)
+    return FAILED
 
 
 def _list_terms(expression: tree.Expression | None) -> Terms:

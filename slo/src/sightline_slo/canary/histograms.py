@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_slo.canary.indicators import SlowRequests, Terms
 from sightline_slo.canary.promql import Selector
+from sightline_slo.canary.wording import FAILED, name_beyond
 from sightline_slo.telemetry.otel import format_selector
 from sightline_slo.telemetry.spellings import SPELLINGS
 
@@ -21,6 +22,7 @@ _OF_COUNTERS = {
     **{spelling.calls: name for name, spelling in SPELLINGS.items() if spelling.calls},
 }
 _REQUESTS = re.compile(r"_requests?(_total)?$")
+_NUMBER = re.compile(r"\d*\.?\d+(e[+-]?\d+)?")
 _SECONDS = {"seconds": 1.0, "milliseconds": 0.001, "ms": 0.001}
 _QUANTILE = 0.99
 
@@ -46,6 +48,17 @@ def list_second_terms(timed: Selector) -> Terms:
     return {replace(timed, metric=f"{_get_name(timed)}_sum"): _find_unit(timed)}
 
 
+def name_bad(bad: Terms) -> str:
+    """Return the name of what an SLO counts: requests beyond the bound of its bucket, if it has one."""
+    for selector in bad:
+        if not isinstance(selector, Selector):
+            continue
+        histogram = replace(selector, metric=selector.metric.removesuffix("_bucket"))
+        if limits := [limit for limit in _list_bounds(selector) if 0 < limit < math.inf]:
+            return name_beyond(min(limits), _find_unit(histogram))
+    return FAILED
+
+
 def select_slow(
     api: PrometheusApi, timed: Selector, end: int, find_limit: Callable[[float], float]
 ) -> SlowRequests | None:
@@ -65,6 +78,15 @@ def select_slow(
     bound = min(bounds, key=float)
     within = replace(buckets, matchers=(*buckets.matchers, ("le", "=", bound)))
     return SlowRequests(float(bound) * unit, {timed: 1, within: -1})
+
+
+def _list_bounds(selector: Selector) -> list[float]:
+    """Return the bounds of a native histogram's part, or that of a bucket, which a pattern may spell in two ways."""
+    bounds = list(selector.bounds)
+    for name, _, value in selector.matchers:
+        if name == "le" and (number := _NUMBER.search(value.replace("[.]", ".").replace("\\", ""))):
+            bounds.append(float(number[0]))
+    return bounds
 
 
 def _get_name(timed: Selector) -> str:

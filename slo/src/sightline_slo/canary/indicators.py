@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from sightline_slo.canary.model import Process, Question, Trace
+from sightline_slo.canary.wording import FAILED
 
 Terms = Mapping[Hashable, float]
 """A source's queries, each with its factor in a sum."""
@@ -121,6 +122,7 @@ class Indicator:
         requests: counts its requests with their status, also those that `total` leaves out for their status.
         timed: counts these requests in a histogram of their durations, which need not exist.
         seconds: adds up those durations.
+        counted: the name of what `bad` counts.
     """
 
     key: str
@@ -135,6 +137,7 @@ class Indicator:
     requests: Terms = field(default_factory=dict)
     timed: Terms = field(default_factory=dict)
     seconds: Terms = field(default_factory=dict)
+    counted: str = FAILED
 
 
 def add_terms(one: Terms, other: Terms, factor: float = 1) -> Terms:

@@ -62,7 +62,7 @@ def judge(
     usual = baseline.counts.ratio
     burst = baseline.burst
     if usual + tolerance >= 1:
-        why = f"the tolerance allows every event to be bad, as {usual:.0%} of the stable version's are"
+        why = f"the tolerance allows every request to miss the SLO, as {usual:.0%} of the stable version's do"
         return SloResult(key, Verdict.NOT_JUDGED, why, tolerance, stable=baseline.counts)
     strata = strata or [Stratum(versions, baseline)]
     minutes = pair_minutes(strata, rollout, tolerance)
@@ -73,7 +73,7 @@ def judge(
     all_tests = tests / sequential.SERVICE_SHARE
     if is_worse(minutes, tolerance, burst, all_tests):
         if spread and not is_worse(minutes, tolerance + spread, burst, all_tests):
-            why = "it has more bad events, but the stable instances also differ from each other"
+            why = "it is beyond the tolerance, but the stable instances also differ from each other"
             return replace(result, reason=why)
         return replace(result, verdict=Verdict.WORSE)
     evidence = sequential.weigh_within(minutes, tolerance, burst)

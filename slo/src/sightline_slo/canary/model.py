@@ -183,6 +183,7 @@ class SloResult:
         endpoint: the one that is worse by itself, or else has the most additional bad events.
         trace: a bad request of the new version.
         ruled_out: with too little data, the smallest increase of the share of bad events that is ruled out so far.
+        counted: the name of its bad events, such as `requests slower than 300 ms`; empty if none were read.
     """
 
     key: str
@@ -197,6 +198,7 @@ class SloResult:
     endpoint: Endpoint | None = None
     trace: Trace | None = None
     ruled_out: float | None = None
+    counted: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,6 +25,7 @@ from sightline_slo.explanation.model import format_percent
 
 if TYPE_CHECKING:
     from sightline_slo.canary.comparison import Comparison
+    from sightline_slo.canary.indicators import Indicator
     from sightline_slo.canary.release import Release
 
 MAX_TOLERANCE = 100
@@ -38,7 +39,7 @@ _MIN_SAMPLE_S = 30
 class _Pace:
     """The traffic of the new version in an SLO, and the time that is left."""
 
-    key: str
+    indicator: Indicator
     per_minute: float
     left_s: int
     may_count_probes: bool
@@ -70,7 +71,7 @@ def find_harm(comparison: Comparison) -> str:
     return ""
 
 
-def forecast(key: str, comparison: Comparison, release: Release, question: Question) -> str:
+def forecast(indicator: Indicator, comparison: Comparison, release: Release, question: Question) -> str:
     """Return what the version's traffic can show until the deadline; empty if it can reach a pass."""
     if _looks_worse(comparison):
         # A larger tolerance would be bad advice.
@@ -78,11 +79,11 @@ def forecast(key: str, comparison: Comparison, release: Release, question: Quest
     rollout = comparison.rollout
     start = max(rollout.first_seen, rollout.end - RECENT_S)
     if rollout.end - start < _MIN_SAMPLE_S:
-        return _forecast_for_usual_share(key, comparison.versions, comparison.tolerance, release, question)
+        return _forecast_for_usual_share(indicator, comparison.versions, comparison.tolerance, release, question)
     requests = add_between([comparison.versions.get(rollout.version, {})], start, rollout.end).total
     per_minute = requests * MINUTE_S / (rollout.end - start)
     left_s = (question.deadline or rollout.first_seen + DEFAULT_WAIT_S) - max(rollout.start, rollout.end)
-    pace = _Pace(key, per_minute, left_s, release.may_count_probes)
+    pace = _Pace(indicator, per_minute, left_s, release.may_count_probes)
     return _describe(pace, comparison.minutes, comparison.baseline, comparison.tolerance, question)
 
 
@@ -90,7 +91,7 @@ def forecast_before_traffic(release: Release, question: Question) -> str:
     """Like `forecast`, for a version that has had no request yet."""
     slo = min(release.slos, key=lambda slo: slo.indicator.budget)
     tolerance = question.scale_tolerance(slo.indicator.budget)
-    return _forecast_for_usual_share(slo.indicator.key, slo.versions, tolerance, release, question)
+    return _forecast_for_usual_share(slo.indicator, slo.versions, tolerance, release, question)
 
 
 def _looks_worse(comparison: Comparison) -> bool:
@@ -98,7 +99,7 @@ def _looks_worse(comparison: Comparison) -> bool:
 
 
 def _forecast_for_usual_share(
-    key: str, versions: Versions, tolerance: float, release: Release, question: Question
+    indicator: Indicator, versions: Versions, tolerance: float, release: Release, question: Question
 ) -> str:
     end = release.end
     # The failures of an earlier canary say nothing about the stable version.
@@ -109,7 +110,7 @@ def _forecast_for_usual_share(
     per_minute = add_between(versions.values(), end - RECENT_S, end).total * MINUTE_S / RECENT_S
     left_s = (question.deadline or end + DEFAULT_WAIT_S) - end - question.warm_up_s
     share = USUAL_SHARE / (1 + USUAL_SHARE)
-    pace = _Pace(key, share * per_minute, left_s, release.may_count_probes, is_assumed=True)
+    pace = _Pace(indicator, share * per_minute, left_s, release.may_count_probes, is_assumed=True)
     return _describe(pace, (), baseline, tolerance, question)
 
 
@@ -122,13 +123,13 @@ def _describe(pace: _Pace, minutes: Sequence[Minute], baseline: Baseline, tolera
     wait = format_elapsed(needed / pace.per_minute * MINUTE_S)
     condition = "If it gets a tenth of the traffic," if pace.is_assumed else "With"
     when = "in time" if question.deadline else f"within {format_elapsed(DEFAULT_WAIT_S)}"
-    late = f"{condition} {traffic} requests a minute, the new version cannot pass {pace.key} {when}."
+    late = f"{condition} {traffic} requests a minute, the new version cannot pass {pace.indicator.key} {when}."
     late += f" It needs about {wait} more."
     margin = find_margin(minutes, baseline, tolerance, more)
     # With a lower bar, health checks alone could pass the version.
     if margin is None or pace.may_count_probes:
         return f"{late} Send it more traffic, for example from a load test."
-    shown = f"This traffic can rule out {format_percent(margin)} more bad events"
+    shown = f"This traffic can rule out {format_percent(margin)} more {pace.indicator.counted}"
     budgets = math.ceil(round(margin / tolerance * question.tolerance, 6))
     if budgets <= MAX_TOLERANCE:
         shown += f"; --tolerance {budgets} would accept that many"

@@ -67,6 +67,7 @@ class PrometheusSource:
         requests = promql.select_requests(first)
         if timed := histograms.select_timed(requests):
             indicator = replace(indicator, timed={timed: 1}, seconds=histograms.list_second_terms(timed))
+        indicator = replace(indicator, counted=histograms.name_bad(bad))
         return replace(indicator, bad=bad, total=total, measured=frozenset(jobs), requests={requests: 1})
 
     def spell(self, version: str) -> str:

@@ -37,7 +37,7 @@ def list_notes(release: Release, comparisons: Sequence[Comparison], results: Seq
         if len(comparison.strata) > 1 and result.new.bad:
             alike = format_percent(count_alike(comparison.minutes)[1].ratio)
             mixes = f"In {result.key}, the versions get different mixes of routes."
-            yield f"{mixes} With that of the new one, {stable} would have {alike} bad events."
+            yield f"{mixes} With that of the new one, {stable} would have {alike} {result.counted}."
     yield from _list_unchecked(release, comparisons)
     for comparison, result in zip(comparisons, results, strict=True):
         if result.verdict is not Verdict.NO_WORSE and (note := _describe_cold_start(comparison, result)):
@@ -74,5 +74,5 @@ def _describe_cold_start(comparison: Comparison, result: SloResult) -> str:
     is_beyond = result.new.ratio > result.stable.ratio + comparison.tolerance
     if not (is_beyond and stands_out(early, late, late.ratio)):
         return ""
-    start = f"Most bad events came in the first {format_elapsed(middle - rollout.first_seen)}."
+    start = f"Most {result.counted} came in the first {format_elapsed(middle - rollout.first_seen)}."
     return f"{start} If this service always starts cold, leave that time out with a longer --warm-up."

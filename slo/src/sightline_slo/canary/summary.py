@@ -19,21 +19,26 @@ def summarize(report: Report) -> str:
     skipped = len(slos.get(Verdict.NOT_JUDGED, ()))
     rest = f"; {skipped} more could not be judged" if skipped else ""
     if report.verdict is Verdict.WORSE and report.verdict in slos:
-        keys = join_names([result.key for result in slos[report.verdict]])
-        return f"{subject} has more bad events than {stable} in {keys}."
+        return f"{subject} is worse than {stable}: it has {_name_increases(slos[report.verdict])}."
     if report.verdict is Verdict.WORSE:
         return f"{subject} is worse than {stable}: {'; '.join(findings)}.{_name_exception(signals)}"
     if report.verdict is Verdict.NO_WORSE:
         return f"{subject} is within the tolerance of {stable} in {count_of(len(slos[report.verdict]), 'SLO')}{rest}."
     if report.verdict is Verdict.NO_HARM_FOUND:
         margins = [
-            f"{format_percent(slo.ruled_out)} more bad events in {slo.key}" for slo in report.slos if slo.ruled_out
+            f"{format_percent(slo.ruled_out)} more {slo.counted} in {slo.key}" for slo in report.slos if slo.ruled_out
         ]
         weaker = f"This is weaker than a pass: compared with {stable}, it only rules out {' and '.join(margins)}"
         return f"{subject} may go on, because the time is over and no harm was found. {weaker}{rest}."
     open_slos = slos.get(Verdict.TOO_LITTLE_DATA, () if findings else report.slos)
     reasons = "; ".join([*findings, *_explain_wait(open_slos, stable)])
     return f"{subject} cannot be judged yet: {reasons}.{_name_exception(signals)}"
+
+
+def _name_increases(results: Sequence[SloResult]) -> str:
+    """Return what the version has more of, and in which SLOs."""
+    kinds = group_by(results, lambda result: result.counted)
+    return ", and ".join(f"more {name} in {join_names([slo.key for slo in own])}" for name, own in kinds.items())
 
 
 def _name_exception(signals: Sequence[Signal]) -> str:
@@ -49,7 +54,8 @@ def _explain_wait(results: Sequence[SloResult], stable: str) -> list[str]:
     furthest = max(results, key=lambda slo: (bool(slo.reason), slo.requests_needed or 0))
     reasons = [furthest.reason] if furthest.reason else []
     if furthest.new.total:
-        reasons.append(f"{furthest.new.bad:,.0f} of {furthest.new.total:,.0f} events are bad in {furthest.key}")
+        counts = f"{furthest.new.bad:,.0f} of {furthest.new.total:,.0f}"
+        reasons.append(f"{furthest.key} counts {counts} as {furthest.counted}")
     if needed := max(result.requests_needed or 0 for result in results):
         reasons.append(f"to pass, it needs about {needed:,} more requests that are as good as those of {stable}")
     return reasons

@@ -54,7 +54,7 @@ def format_markdown(report: Report) -> list[str]:
 def _make_header(report: Report, quote: Callable[[str], str]) -> tuple[str, ...]:
     stable = quote(join_names([name_version(version) for version in report.stable_versions]))
     before = ", before" if report.compared_with_before else ""
-    return "SLO", "verdict", f"bad in {quote(report.version)}", f"bad in {stable}{before}", "tolerance"
+    return "SLO", "verdict", "counts", f"in {quote(report.version)}", f"in {stable}{before}", "tolerance"
 
 
 def _list_rows(report: Report, quote: Callable[[str], str]) -> list[tuple[str, ...]]:
@@ -62,6 +62,7 @@ def _list_rows(report: Report, quote: Callable[[str], str]) -> list[tuple[str, .
         (
             quote(result.key),
             result.verdict.words,
+            result.counted,
             format_counts(result.new),
             format_counts(result.stable),
             f"+{100 * result.tolerance:.3g} points",
@@ -78,7 +79,8 @@ def _list_details(result: SloResult, quote: Callable[[str], str]) -> Iterator[st
         counts = f"{format_counts(endpoint.new)} against {format_counts(endpoint.stable)}"
         yield f"Differs most: {quote(name_route(endpoint.name))}, with {counts}."
     if result.requests_needed and result.burst and result.burst > _LARGE_BURST:
-        yield f"In the hour before, bad events came in bursts of about {result.burst:.0f}, so a verdict takes longer."
+        bursts = f"{result.counted} came in bursts of about {result.burst:.0f}"
+        yield f"In the hour before, {bursts}, so a verdict takes longer."
     if result.outage_minutes:
         yield f"An outage hit the stable version for {count_of(result.outage_minutes, 'minute')}, which weigh less."
 
@@ -99,7 +101,7 @@ def _describe_scope(report: Report) -> Iterator[str]:
     if report.start and report.end and report.start < report.end:
         yield f"Counted from {format_timestamp(report.start)}, after the warm-up, to {format_timestamp(report.end)}."
     if report.start:
-        yield f"The tolerance lets the new version's share of bad events be {report.tolerance:g} error budgets larger."
+        yield f"The tolerance lets the new version be worse by {report.tolerance:g} error budgets."
 
 
 def name_route(route: str) -> str:

@@ -123,7 +123,7 @@ def _make_report(
     rollout = comparisons[0].rollout
     results = []
     for slo, comparison in zip(release.slos, comparisons, strict=True):
-        result = _judge_slo(slo, comparison, len(release.slos))
+        result = replace(_judge_slo(slo, comparison, len(release.slos)), counted=slo.indicator.counted)
         if wait and result.verdict is Verdict.NO_WORSE:
             result = replace(result, verdict=Verdict.TOO_LITTLE_DATA, reason=wait)
         results.append(result)
@@ -215,8 +215,9 @@ def _add_outlook(report: Report, release: Release, comparisons: Sequence[Compari
         if results[number].verdict is Verdict.TOO_LITTLE_DATA:
             margin = outlook.find_margin(own.minutes, own.baseline, own.tolerance)
             results[number] = replace(results[number], ruled_out=margin)
-    furthest, comparison = max(zip(results, comparisons, strict=False), key=lambda pair: pair[0].requests_needed or 0)
-    forecast = outlook.forecast(furthest.key, comparison, release, question) if furthest.requests_needed else ""
+    judged = zip(results, comparisons, release.slos, strict=False)
+    furthest, comparison, slo = max(judged, key=lambda parts: parts[0].requests_needed or 0)
+    forecast = outlook.forecast(slo.indicator, comparison, release, question) if furthest.requests_needed else ""
     return replace(report, slos=tuple(results), requests_needed=furthest.requests_needed, forecast=forecast)
 
 

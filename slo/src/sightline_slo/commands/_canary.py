@@ -57,7 +57,7 @@ def _add_common_options(function: Callable[..., Any]) -> Callable[..., Any]:
         click.option("--warm-up", "warm_up_s", type=DurationOption(0, "day"), default="1m", show_default=True,
                      help="Time to ignore after the version's first request."),
         click.option("--tolerance", type=FiniteRange(0.1, MAX_TOLERANCE), default=DEFAULT_TOLERANCE,
-                     show_default=True, metavar="BUDGETS", help="Allowed increase of bad events, in error budgets."),
+                     show_default=True, metavar="BUDGETS", help="How much worse it may be, in error budgets."),
         click.option("--var", "variables", multiple=True, metavar="NAME=VALUE", help="Set a variable. Repeatable."),
         click.option("--specs", multiple=True, metavar="PATH",
                      help="Specs for Prometheus. Default: the project's. Outside a project, add --prometheus."),

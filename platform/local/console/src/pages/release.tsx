@@ -10,6 +10,7 @@ type Versions = Record<"new" | "stable", { bad: number; total: number }>;
 interface Slo extends Versions {
   key: string;
   verdict: Verdict;
+  counted: string;
   endpoint: (Versions & { name: string }) | null;
   trace: { id: string } | null;
 }
@@ -47,7 +48,7 @@ export function ReleaseVerdict({ release, isPaging }: { release: Release; isPagi
               <li key={slo.key}>
                 <div>
                   {slo.key} <SignBadge look={LOOKS[slo.verdict]} />
-                  <p class="muted">Bad requests: {describeCounts(slo)}</p>
+                  {slo.counted && <p class="muted">{`Its ${slo.counted}: ${describeCounts(slo)}`}</p>}
                   {slo.endpoint && <p class="muted">{`${slo.endpoint.name}: ${describeCounts(slo.endpoint)}`}</p>}
                   <p>{slo.trace && <a href={link(["traces", slo.trace.id])}>Open an example trace</a>}</p>
                 </div>
