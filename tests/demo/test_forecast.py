@@ -36,7 +36,6 @@ def test_the_wait_for_a_page(outlook, bad_share, min_failures, seconds):
 @pytest.mark.parametrize(("quiet_s", "is_idle"), [(0, False), (30, False), (40, True), (600, True)])
 def test_no_page_is_promised_while_no_request_arrives(quiet_s, is_idle):
     outlook = replace(look(0.05, (600, 0)), now=NOW + quiet_s)
-    assert outlook.is_idle is is_idle
     assert (outlook.find_page_s(1) is None) is is_idle
 
 

@@ -83,8 +83,20 @@ def test_a_switch_says_that_no_request_arrives_or_that_its_page_is_muted(page, b
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("DD_HOST", backend.addresses["api"])
     assert run(["slo", "push", str(shop_path("slo/specs/shop")), "--project", "shop"]) == 0
+    now = backend.backend.now_s()
+
+    def send_requests(service, seconds):
+        tags = ["env:demo", "traffic:customer", f"service:{service}"]
+        points = [{"timestamp": second, "value": 20} for second in seconds]
+        series = {"metric": "http.server.requests", "type": 1, "tags": tags, "points": points}
+        backend.api("POST", "/api/v2/series", {"series": [series]})
+
+    send_requests("payments", [now - 120])
+    send_requests("catalog", range(now - 120, now + 120, 10))
+    backend.store.flush()
     page.get_by_role("switch", name="Slow payments").click()
     fault = page.locator("li", has_text="Slow payments")
     expect(fault).to_contain_text(re.compile(r"on for \d+ s; no request arrives"), timeout=WAIT_MS)
+    expect(page.locator("li", has_text="Slow query")).not_to_contain_text("no request arrives")
     backend.api("POST", "/api/v1/downtime", {"scope": ["*"]})
     expect(fault).to_contain_text("nobody is paged Muted without end", timeout=WAIT_MS)

@@ -2,7 +2,7 @@
 
 import math
 from bisect import bisect_left
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 
@@ -37,11 +37,6 @@ class Outlook:
     points: Sequence[Point]
     now: int
 
-    @property
-    def is_idle(self) -> bool:
-        """Whether it has alerts, but no events arrive."""
-        return bool(self.alerts) and not any(total and self.now - start <= _IDLE_S for start, _, total in self.points)
-
     def find_page_s(self, bad_share: float, min_failures: int = 0) -> int | None:
         """Return the seconds until it pages if that share fails from now on; None if not within `HORIZON_S`."""
         return next((seconds for seconds, fires in self._project(bad_share, min_failures) if fires), None)
@@ -57,7 +52,7 @@ class Outlook:
         seconds = [start for start, _, _ in self.points]
         bad_before = [0.0, *accumulate(bad for _, bad, _ in self.points)]
         total_before = [0.0, *accumulate(total for _, _, total in self.points)]
-        rate = 0 if self.is_idle else total_before[-1] / max(self.now - starts[0], SLICE_S)
+        rate = 0 if has_stopped(starts, self.now) else total_before[-1] / max(self.now - starts[0], SLICE_S)
 
         def count(window_s: int, ahead_s: int) -> tuple[float, float]:
             first = bisect_left(seconds, self.now + ahead_s - window_s)
@@ -73,6 +68,11 @@ class Outlook:
 
         for ahead_s in range(0, HORIZON_S, SLICE_S):
             yield ahead_s, any(fires(alert, ahead_s) for alert in self.alerts)
+
+
+def has_stopped(starts: Iterable[int], now: int) -> bool:
+    """Whether no events arrive any more, given the starts of the slices that have some."""
+    return all(now - start > _IDLE_S for start in starts)
 
 
 def split_counts(

@@ -11,8 +11,8 @@ from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.monitor_groups import is_paging
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.query import parse_metric_query, parse_monitor_query, tree
-from sightline_demo.playground.faults import ACCEPTED, FAULTS, Fault, Kpi
-from sightline_demo.playground.forecast import BurnAlert, Outlook, Point, estimate_loss, split_counts
+from sightline_demo.playground.faults import ACCEPTED, FAULTS, SHIPPED, Fault, Kpi
+from sightline_demo.playground.forecast import BurnAlert, Outlook, Point, estimate_loss, has_stopped, split_counts
 from sightline_demo.playground.history import GAP_S
 from sightline_demo.playground.switches import PROJECT_TAG, Period, list_periods
 from sightline_local.api.events import list_events
@@ -102,6 +102,7 @@ class Story:
         self._monitors = list_monitors(backend)
         self._firing = list_firing(backend)
         self._mutes = Mutes(backend)
+        self._read_counts = cache(self._count_kpi)
         self._read_outlook = cache(self._measure_outlook)
 
     def describe(self) -> dict[str, Any]:
@@ -128,10 +129,17 @@ class Story:
             **{name: getattr(fault, name) for name in ("name", "service", "title", "description")},
             "since": since and since * 1000,
             "is_paging": any(_is_page_of(monitor, fault) for monitor in self._firing),
-            "is_idle": fault.bad_share is not None and self._read_outlook(fault.slo).is_idle,
+            "is_idle": self._is_idle(fault),
             "muted": self._mutes.describe(self._list_paging(fault)),
             "wait_s": self._find_wait_s(fault, 0 if since is None else self._now - since),
         }
+
+    def _is_idle(self, fault: Fault) -> bool:
+        """Whether a fault needs requests to page, and none reaches its service. Its SLO may count other ones."""
+        requests = Kpi("requests", "http.server.requests", (f"service:{fault.service}",))
+        counts = self._read_counts(ACCEPTED if fault.kpi is SHIPPED else requests)
+        starts = (start for start, count in counts.items() if count)
+        return fault.bad_share is not None and has_stopped(starts, self._now)
 
     def _list_paging(self, fault: Fault) -> list[dict[str, Any]]:
         return [monitor for monitor in self._monitors if _pages(monitor) and _is_page_of(monitor, fault)]
@@ -196,7 +204,7 @@ class Story:
 
     def _describe_kpi(self) -> dict[str, Any]:
         kpi = self._periods[-1].fault.kpi if self._periods else ACCEPTED
-        counts = self._count_kpi(kpi)
+        counts = self._read_counts(kpi)
         usual, affected = self._split(counts)
         start = max(min(counts, default=self._now), self._now - _CHART_S)
         return {

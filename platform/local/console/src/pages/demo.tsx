@@ -19,7 +19,7 @@ interface Fault {
   description: string;
   since: number | null;
   is_paging: boolean;
-  /** Whether its SLO counts no events. */
+  /** Whether no request reaches its service. */
   is_idle: boolean;
   muted: Muting;
   wait_s: number | null;
