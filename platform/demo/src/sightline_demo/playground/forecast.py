@@ -2,7 +2,7 @@
 
 import math
 from bisect import bisect_left
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 
@@ -10,6 +10,8 @@ from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
 HORIZON_S = 2 * 3600
 _MIN_DEVIATIONS = 2
+_IDLE_S = 40
+"""Since the start of the last slice with events. Their export takes up to half of this."""
 
 Point = tuple[int, float, float]
 """The start of an interval, its bad events, and all its events."""
@@ -26,7 +28,10 @@ class BurnAlert:
 
 @dataclass(frozen=True, slots=True)
 class Outlook:
-    """An SLO's paging alerts, and its events in their longest window, oldest first. Its traffic goes on as it was."""
+    """An SLO's paging alerts, and its events in their longest window, oldest first.
+
+    Its traffic goes on as it was, unless it has stopped.
+    """
 
     alerts: Sequence[BurnAlert]
     points: Sequence[Point]
@@ -47,7 +52,7 @@ class Outlook:
         seconds = [start for start, _, _ in self.points]
         bad_before = [0.0, *accumulate(bad for _, bad, _ in self.points)]
         total_before = [0.0, *accumulate(total for _, _, total in self.points)]
-        rate = total_before[-1] / max(self.now - starts[0], SLICE_S)
+        rate = 0 if has_stopped(starts, self.now) else total_before[-1] / max(self.now - starts[0], SLICE_S)
 
         def count(window_s: int, ahead_s: int) -> tuple[float, float]:
             first = bisect_left(seconds, self.now + ahead_s - window_s)
@@ -63,6 +68,11 @@ class Outlook:
 
         for ahead_s in range(0, HORIZON_S, SLICE_S):
             yield ahead_s, any(fires(alert, ahead_s) for alert in self.alerts)
+
+
+def has_stopped(starts: Iterable[int], now: int) -> bool:
+    """Whether no events arrive any more, given the starts of the slices that have some."""
+    return all(now - start > _IDLE_S for start in starts)
 
 
 def split_counts(
