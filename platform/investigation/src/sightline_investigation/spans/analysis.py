@@ -223,7 +223,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     shown = next((evidence for evidence in listed if evidence.spans), None)
     span = find_span(sample, shown) if shown else None
     if cause.measure == "errors" or cause.changes[0].signal in {"errors", "no_answer"}:
-        span = find_error(sample, [item for item in own.values() if item.finding.part]) or span
+        span = find_error(sample, _list_failures(comparison, name, own.values())) or span
     alike = [
         evidence
         for evidence in own.values()
@@ -262,6 +262,17 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
         trigger=trigger,
     )
     return add_action(name_stores(cause, list_stores(sample)), comparison.changes)
+
+
+def _list_failures(comparison: Comparison, name: str, own: Iterable[Evidence]) -> list[Evidence]:
+    """Return the bad spans of a cause, and those of the failures that were followed to it."""
+    attribution = comparison.attribution
+    followed = [
+        read_evidence(comparison.sample, attribution.facts.parts[part])
+        for part, origin in attribution.origins.items()
+        if part.kind == "failure" and part.owner != name and origin.finding.change.service == name
+    ]
+    return [*(evidence for evidence in own if evidence.finding.part), *followed]
 
 
 def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | None:

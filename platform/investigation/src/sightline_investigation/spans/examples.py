@@ -38,7 +38,8 @@ WHERE during AND (id IN {_IDS} OR id IN (SELECT request FROM spans WHERE id IN {
 -- Of equally frequent ones, that of a call is nearer to the origin.
 ORDER BY count(DISTINCT request) - (SELECT count(DISTINCT request) FROM errors usual
         WHERE NOT usual.during AND usual.service = errors.service AND usual.text = errors.text)
-    * (SELECT count_if(during) / greatest(count_if(NOT during), 1) FROM requests) DESC, bool_and(entry), min(id)
+    * (SELECT count_if(during) / greatest(count_if(NOT during), 1) FROM requests) DESC, bool_and(entry),
+    min(id) DESC
 LIMIT 1
 """
 _IGNORED = re.compile(
