@@ -2,7 +2,7 @@
 version: sightline/project/v1
 name: shop
 slos: slo/specs
-gates: {env: production}
+gates: {env: production, severities: [page, ticket]} # most inner services only open tickets
 dashboards: dashboards/src/sightline_dashboards/boards
 journeys:
   path: synthetics/journeys

@@ -2,15 +2,18 @@
 
 import datetime as dt
 import random
+import shutil
+import tempfile
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
+from sightline_core.shop_files import shop_path
 from tests.console.backend import Backend, sightline
 from tests.console.clock import NOW
 from tests.console.spans import Span, Trace
 from tests.support.waiting import wait_until
 
-SLOS = 17
 FAULT_S = 25 * 60
 FAILING = 0.3
 DAY_S = 86400
@@ -69,7 +72,7 @@ def build(backend: Backend) -> World:
     world = World(backend)
     _metrics(world)
     _traces(world)
-    sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes")
+    _push_slos(backend)
     sightline(backend, "dashboards", "push", "--project", "shop", "--yes")
     backend.ask("/api/v1/dashboard", BOARD)
     for name, (query, critical, warning) in METRIC_MONITORS.items():
@@ -90,6 +93,15 @@ def build(backend: Backend) -> World:
 
     wait_until(fired)
     return world
+
+
+def _push_slos(backend: Backend) -> None:
+    """Push the shop's SLOs. Payments and orders page too, so that one incident has the pages of several services."""
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(shop_path("slo/specs/shop"), folder, dirs_exist_ok=True)
+        for file in (Path(folder, "payments.yaml"), Path(folder, "orders.yaml")):
+            file.write_text(file.read_text().replace("page_alert: {disable: true}", "combine: true", 1))
+        sightline(backend, "slo", "push", folder, "--project", "shop", "--yes")
 
 
 def _metrics(world: World) -> None:

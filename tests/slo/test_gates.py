@@ -72,14 +72,14 @@ def test_they_go_with_the_monitors_that_they_name(tmp_path: Path, capsys: pytest
     rules = [document for document in documents if document.kind is Kind.GATE_RULE]
     paging = {
         each.key.partition("-page-")[0] for each in documents if each.kind is Kind.MONITOR and "-page-" in each.key
-    } | {"payments-availability"}  # only pages for missing traffic
+    } | {"storefront-availability", "orders-purchases"}  # only page for missing traffic
     assert {rule.key for rule in rules} == {f"{key}-{env}" for key in paging for env in ("production", "staging")}
     assert {rule.body["dry_run"] for rule in rules if rule.key.endswith("-staging")} == {True}
     (tmp_path / "one.yaml").write_text(spec())
     assert run(["slo", "gates", str(tmp_path / "one.yaml"), "--env", "staging", "--out", build]) == 0
     left = {each.key for each in read([tmp_path / "build"])[0] if each.kind is Kind.GATE}
     assert "pay-staging" in left
-    assert "payments-production" in left
+    assert "orders-production" in left
     assert "payments-staging" not in left
     capsys.readouterr()
 

@@ -205,15 +205,15 @@ def test_suggested_windows_outlast_the_gaps(counts, continuous, expected):
 
 @pytest.mark.costly
 @pytest.mark.slow
-def test_status_shows_the_pages_of_a_shop_that_is_silent_and_ships_nothing(tmp_path, monkeypatch, capsys):
+def test_status_shows_the_alerts_of_a_shop_that_is_silent_and_ships_nothing(tmp_path, monkeypatch, capsys):
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
     from tests.slo.backend import Backend as Process
 
     def send(metric, count, *tags):
         series = {"metric": metric, "type": "count", "points": [[int(time.time()) - 15, count]]}
-        backend.call("POST", "/api/v1/series", {"series": [series | {"tags": [*tags, "traffic:customer"]}]})
+        backend.call("POST", "/api/v1/series", {"series": [series | {"tags": [*tags, "env:demo", "traffic:customer"]}]})
 
-    def list_pages():
+    def list_alerts():
         capsys.readouterr()
         run(["slo", "status", "--project", "shop", "--json"])
         statuses = json.loads(capsys.readouterr().out)["data"]["slos"]
@@ -226,7 +226,7 @@ def test_status_shows_the_pages_of_a_shop_that_is_silent_and_ships_nothing(tmp_p
         send("http.server.requests", 0, "service:payments")
         send("http.server.requests", 9, "service:cart")
         send("shop.orders.placed", 99, "service:orders", "outcome:accepted")
-        wait_until(lambda: len(list_pages()) > 1)
-        assert list_pages() == {"PaymentsNoTraffic", "OrdersShipLate"}
+        wait_until(lambda: len(list_alerts()) > 2)
+        assert list_alerts() == {"PaymentsNoTraffic", "PurchasesNoTraffic", "OrdersShipLate"}
     finally:
         backend.stop()

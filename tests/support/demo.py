@@ -111,8 +111,7 @@ def check_demo(tmp_path, *arguments):
     assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
     assert facts["investigation"][1].startswith("Likely cause: Errors in payments, after a change of the flag")
     assert sum(facts["bought_before_fault"]["declined"].values()) > 0
-    assert any("PaymentFailures" in page["title"] for page in facts["pages"])
-    assert len({page["slo_id"] for page in facts["pages"]}) == len(facts["pages"])
+    assert ["BuyingErrors" in page["title"] for page in facts["pages"]] == [True]
     of_payments = [item for item in facts["messages"] if (item["cause"] or {}).get("service") == "payments"]
     assert of_payments[0]["title"] in narrated(folder)
     assert any(item["kind"] == "recovered" for item in facts["messages"]) or is_quick

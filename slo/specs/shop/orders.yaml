@@ -6,6 +6,7 @@ vars:
   runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
   max_silence: 1m # for a visit a second; a shop with quiet hours needs more
 slos:
+  # Failed checkouts page as BuyingErrors.
   - name: checkout-availability
     description: Customers' checkouts that were answered; a declined card is an answer.
     objective: 99.5
@@ -13,42 +14,23 @@ slos:
     kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {method: POST}
-    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     expect_traffic:
       within: ${max_silence}
       name: OrdersNoTraffic
       runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CheckoutErrors
-      combine: true
-      impact: Some customers cannot check out.
+      page_alert: {disable: true}
     tests:
-      - name: every checkout fails for ten minutes
-        traffic: 200/m
-        errors: 100%x10m 0x3h
-        expect: {page: "5m..5m, resets 4m..5m"}
-      - name: a fifth of the checkouts fails
-        traffic: 200/m
-        errors: 20%x30m 0x3h
-        expect: {page: "22m..22m, resets 3m..4m"}
-      - name: six in a hundred fail for hours
-        traffic: 200/m
-        errors: 6%x4h 0x3h
-        expect: {page: "180m..181m, resets 14m..16m"}
-      - name: one in forty fails for most of a day
+      - name: one in forty requests fail for most of a day
         traffic: 200/m
         errors: 2.5%x16h 0x4h
         expect: {ticket: "864m..874m, resets 47m..51m"}
-      - name: an outage of four minutes does not alert
+      - name: an outage of twenty minutes does not open a ticket
         traffic: 200/m
-        errors: 100%x4m 0x2h
+        errors: 100%x20m 0x4h
         expect: {page: none, ticket: none}
-      - name: errors exactly at the threshold do not trigger the medium alert
-        on: datadog
-        traffic: 200/m
-        errors: 3%x8h 0x1h
-        expect: {page: none, ticket: none}
-      - name: errors exactly at the threshold do not trigger the slow alert
+      - name: errors exactly at the threshold do not trigger the alert
         on: datadog
         traffic: 200/m
         errors: 1.5%x26h 0x1h
@@ -56,7 +38,7 @@ slos:
       - name: the service is dead for ten minutes
         traffic: 30/mx5m 0x10m 30/mx5m
         errors: 0%
-        expect: {page: "1m..2m, resets 1m..1m"}
+        expect: {ticket: "1m..2m, resets 1m..1m"}
 
   - name: checkout-latency
     description: Customers' checkouts that were answered within 300 ms.
@@ -93,7 +75,7 @@ slos:
         errors: 100%x42m 0x2h
         expect: {page: none, ticket: none}
 
-  # Who reads an order has bought already: what breaks here waits for the morning, what breaks a checkout pages above.
+  # Who reads an order has bought already: what breaks here waits for the morning.
   - name: availability
     description: Customers' requests for orders, checkouts among them, that were answered.
     objective: 99.5

@@ -5,6 +5,7 @@ labels:
 vars:
   runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
   max_silence: 1m # for a visit a second; a shop with quiet hours needs more
+# These open tickets. Failed payments page as BuyingErrors, slow ones as CheckoutSlow, and missing ones as PurchasesNoTraffic.
 slos:
   # A card that its bank declines is a payment that worked: only what the system breaks counts against it.
   - name: payment-success
@@ -16,44 +17,25 @@ slos:
       kpi:
         bad: {metric: shop.payments.failed, where: {failure_class: system}}
         total: {metric: shop.payments.attempted}
-    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentFailures
-      combine: true
-      impact: Some customers cannot pay.
+      page_alert: {disable: true}
     tests:
-      - name: every payment fails for ten minutes
-        traffic: 200/m
-        errors: 100%x10m 0x3h
-        expect: {page: "5m..5m, resets 4m..5m"}
-      - name: a fifth of the payments fails
-        traffic: 200/m
-        errors: 20%x30m 0x3h
-        expect: {page: "22m..22m, resets 3m..4m"}
-      - name: six in a hundred fail for hours
-        traffic: 200/m
-        errors: 6%x4h 0x3h
-        expect: {page: "180m..181m, resets 14m..16m"}
-      - name: one in forty fails for most of a day
+      - name: one in forty requests fail for most of a day
         traffic: 200/m
         errors: 2.5%x16h 0x4h
         expect: {ticket: "864m..874m, resets 47m..51m"}
-      - name: an outage of four minutes does not alert
+      - name: an outage of twenty minutes does not open a ticket
         traffic: 200/m
-        errors: 100%x4m 0x2h
+        errors: 100%x20m 0x4h
         expect: {page: none, ticket: none}
-      - name: errors exactly at the threshold do not trigger the medium alert
-        on: datadog
-        traffic: 200/m
-        errors: 3%x8h 0x1h
-        expect: {page: none, ticket: none}
-      - name: errors exactly at the threshold do not trigger the slow alert
+      - name: errors exactly at the threshold do not trigger the alert
         on: datadog
         traffic: 200/m
         errors: 1.5%x26h 0x1h
         expect: {page: none, ticket: none}
 
-  # The same failures as seen by the service's callers: PaymentFailures pages for them.
+  # The same failures as seen by the service's callers.
   - name: availability
     description: Customers' payments that were answered.
     objective: 99.5
@@ -61,10 +43,8 @@ slos:
     kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {}
-    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     expect_traffic:
       within: ${max_silence}
-      severity: page
       name: PaymentsNoTraffic
       runbook: ${runbooks}/no-traffic.md
     alerting:
@@ -87,7 +67,7 @@ slos:
       - name: the service is dead for ten minutes
         traffic: 30/mx5m 0x10m 30/mx5m
         errors: 0%
-        expect: {page: "1m..2m, resets 1m..1m"}
+        expect: {ticket: "1m..2m, resets 1m..1m"}
 
   - name: latency
     description: Customers' payments that were answered within 300 ms.
@@ -96,29 +76,15 @@ slos:
     kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {measure: latency, within: 300ms}
-    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentsSlow
-      combine: true
-      impact: Customers wait for their payments.
+      page_alert: {disable: true}
     tests:
-      - name: every payment is slow for an hour
-        traffic: 200/m
-        errors: 100%x1h 0x3h
-        expect: {page: "43m..44m, resets 2m..2m"}
-      - name: payments are slow again after a pause
-        traffic: 200/m
-        errors: 100%x40m 0x6m 100%x10m 0x3h
-        expect: {page: 49m..50m}
-      - name: six of ten payments are slow for hours
-        traffic: 200/m
-        errors: 60%x4h 0x3h
-        expect: {page: "180m..181m, resets 14m..16m"}
-      - name: every fourth payment is slow for most of a day
+      - name: every fourth request is slow for most of a day
         traffic: 200/m
         errors: 25%x16h 0x4h
         expect: {ticket: "864m..874m, resets 47m..51m"}
-      - name: slow responses for 42 minutes do not alert
+      - name: slow responses for three hours do not open a ticket
         traffic: 200/m
-        errors: 100%x42m 0x2h
+        errors: 100%x3h 0x4h
         expect: {page: none, ticket: none}

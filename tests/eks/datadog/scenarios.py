@@ -91,8 +91,8 @@ SCENARIOS = {
         count("kube_apiserver.request_duration_seconds.count", "verb:get upper_bound:none", 1000),
         count("kube_apiserver.request_duration_seconds.count", "verb:watch upper_bound:none", 1000),
     ],
-    "orders-checkout-availability-prod-page-fast": [
-        count("http.server.requests", f"service:orders http.request.method:post traffic:customer outcome:{each}", *n)
-        for each, n in (("good", (100, 50)), ("bad", (0, 50)))
+    "storefront-buying-prod-page-fast": [
+        count("http.server.requests", f"service:storefront http.request.method:post traffic:customer outcome:{key}", *n)
+        for key, n in (("good", (100, 50)), ("bad", (0, 50)))
     ],
 }

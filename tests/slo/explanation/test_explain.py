@@ -102,18 +102,18 @@ def test_the_chart_is_svg_that_says_its_numbers_in_words_too(
 ) -> None:
     """Well-formed, titled, described, one line a severity."""
     file = tmp_path / "chart.svg"
-    assert run(["slo", "explain", "orders-checkout-availability", str(SHOP), "--svg", str(file)]) == 0
+    assert run(["slo", "explain", "storefront-browsing", str(SHOP), "--svg", str(file)]) == 0
     capsys.readouterr()
     root = ET.fromstring(file.read_text())  # noqa: S314 - our own file
     space = "{http://www.w3.org/2000/svg}"
-    assert root.findtext(f"{space}title") == "orders-checkout-availability: detection time by error ratio"
+    assert root.findtext(f"{space}title") == "storefront-browsing: detection time by error ratio"
     assert "10 % errors: page after 43.2 min" in (root.findtext(f"{space}desc") or "")
     assert {each.get("class") for each in root.iter(f"{space}path")} == {"page line", "ticket line"}
 
 
 def test_json_holds_the_same_numbers(capsys: pytest.CaptureFixture[str]) -> None:
     """In seconds and shares."""
-    assert run(["slo", "explain", "payments-payment-*", str(SHOP), "--json", "--backend", "prometheus"]) == 0
+    assert run(["slo", "explain", "storefront-b*sing", str(SHOP), "--json", "--backend", "prometheus"]) == 0
     (data,) = json.loads(capsys.readouterr().out)["data"]
     assert data["backend"] == "prometheus"
     assert data["budget_minutes"] == pytest.approx(216)

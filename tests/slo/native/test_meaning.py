@@ -240,6 +240,7 @@ def test_the_shop_is_supported_by_both_backends() -> None:
     services = {"catalog", "cart", "orders", "payments", "fulfilment", "storefront"}
     assert kinds == {
         *((each, "http") for each in services),
+        ("orders", "events"),
         ("payments", "kpi"),
         ("fulfilment", "kpi"),
         ("journeys", "journey"),

@@ -23,9 +23,9 @@ def call(url, method="GET", body=None):
     urlopen(Request(url, body and json.dumps(body).encode(), headers, method=method)).close()  # noqa: S310 - the child's URL
 
 
-def test_slow_lists_page(sightline, catalog):
+def test_slow_lists_open_a_ticket(sightline, catalog):
     call(f"{catalog.url}/admin/faults/slow_query", "PUT", {"delay_ms": 350})
     for _ in range(3):
         call(f"{catalog.url}/products")
     assert len(sightline.logs('service:catalog "products listed"', at_least=3)) == 3
-    assert "catalog-list-latency-page" in sightline.alerts(after="1h", rate="700/m")
+    assert "catalog-list-latency-ticket-slow" in sightline.alerts(after="4h", rate="700/m")

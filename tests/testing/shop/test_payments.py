@@ -32,17 +32,17 @@ def pay(client, card):
 
 
 @pytest.mark.usefixtures("broken_provider")
-def test_a_failing_provider_pages(client, sightline):
+def test_a_failing_provider_opens_a_ticket(client, sightline):
     for _ in range(20):
         pay(client, GOOD_CARD)
     [span, *_] = sightline.spans("service:payments status:error")
     assert sightline.logs(f"trace_id:{span.trace_id} status:error @reason:processor_error")
     assert sightline.metric("sum:shop.payments.failed{failure_class:system}") == 20
-    assert "payments-payment-success-page" in sightline.alerts(after="15m", rate="200/m")
+    assert "payments-payment-success-ticket-slow" in sightline.alerts(after="1h", rate="200/m")
 
 
-def test_a_declined_card_pages_nobody(client, sightline):
+def test_a_declined_card_alerts_nobody(client, sightline):
     for _ in range(20):
         pay(client, EXPIRED_CARD)
     assert sightline.metric("sum:shop.payments.attempted{*}") == 20
-    assert "payments-payment-success-page" not in sightline.alerts(after="15m", rate="200/m")
+    assert "payments-payment-success-ticket-slow" not in sightline.alerts(after="1h", rate="200/m")

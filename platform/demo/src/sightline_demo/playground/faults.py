@@ -27,7 +27,7 @@ class Fault:
 
     Attributes:
         name: that of the switch, and of the flag as which it is reported.
-        slo: the key of the SLO that pages first.
+        slo: the key of the SLO that pages for it.
         bad_share: of that SLO's events; None if it loses its traffic instead.
         min_failures: the guard of that SLO's page.
     """
@@ -50,22 +50,23 @@ FAULTS = (
         "payments",
         "Failing payments",
         "The payment processor fails every payment.",
-        "payments-payment-success",
+        "storefront-buying",
+        bad_share=0.25,
     ),
     Fault(
         "renamed_field",
         "cart",
         "Renamed field",
         "The cart reads a field that the catalog does not send.",
-        "cart-availability",
-        bad_share=0.5,
+        "storefront-buying",
+        bad_share=0.6,
     ),
     Fault(
         "empty_results",
         "catalog",
         "Empty results",
         "The catalog answers with status 200 and no products, so nobody can buy.",
-        "orders-checkout-availability",
+        "orders-purchases",
         bad_share=None,
     ),
     Fault(
@@ -73,7 +74,7 @@ FAULTS = (
         "payments",
         "Slow payments",
         "Every payment takes 1.5 seconds.",
-        "payments-latency",
+        "orders-checkout-latency",
         delay_ms=1500,
     ),
     Fault(
@@ -81,7 +82,7 @@ FAULTS = (
         "catalog",
         "Slow query",
         "The catalog makes one more query for each request, which takes 0.4 seconds.",
-        "catalog-latency",
+        "storefront-browsing-latency",
         delay_ms=400,
     ),
     Fault(
@@ -89,8 +90,8 @@ FAULTS = (
         "catalog",
         "N+1 queries",
         "A list of products makes a query of 0.1 seconds for each product.",
-        "catalog-list-latency",
-        bad_share=0.9,
+        "storefront-browsing-latency",
+        bad_share=0.5,
         delay_ms=100,
     ),
     Fault(

@@ -27,14 +27,16 @@ _OUTAGE_S = 25 * 60
 _ORDERS = 0.6  # per visit
 _JOURNEYS = 1 / 300  # per visit
 _FAST_S = 0.04
-_SLOW_S = 0.8
+_SLOW_S = 1.2
+_POST = "http.request.method:post"
 _SERVICES = (
     # The service, its requests per visit, the shares that fail and that are slow, and what its SLOs filter by.
-    ("storefront", 6.0, 0.0009, 0.012, ()),
+    ("storefront", 4.5, 0.0009, 0.012, ("http.request.method:get",)),
+    ("storefront", 2.4, 0.0003, 0.012, (_POST,)),
     ("catalog", 4.0, 0.0004, 0.021, ("http.route:/products",)),
-    ("cart", 3.0, 0.0013, 0.006, ()),
-    ("orders", _ORDERS, 0.0011, 0.031, ("http.request.method:post",)),
-    ("payments", _ORDERS, 0.0007, 0.017, ()),
+    ("cart", 3.0, 0.0001, 0.006, (_POST,)),
+    ("orders", _ORDERS, 0.0011, 0.031, (_POST,)),
+    ("payments", _ORDERS, 0.0007, 0.017, (_POST,)),
     ("fulfilment", _ORDERS, 0.0005, 0.004, ()),
 )
 
@@ -88,9 +90,8 @@ def _list_outage() -> Iterator[_Events]:
     yield _Events("shop.payments.attempted", "payments", (), _ORDERS)
     yield _Events("shop.payments.failed", "payments", ("failure_class:system",), _ORDERS)
     yield _Events("sightline.journey.runs", "journeys", ("journey:buy", "outcome:failed"), _JOURNEYS)
-    for service, _, _, _, tags in _SERVICES:
-        if service in {"storefront", "orders", "payments"}:
-            yield _Events("http.server.requests", service, (*tags, "outcome:bad"), _ORDERS)
+    for service in ("storefront", "orders", "payments"):
+        yield _Events("http.server.requests", service, (_POST, "outcome:bad"), _ORDERS)
 
 
 def _build_sample(store: Store, env: str, listed: Iterable[_Events], visits: int) -> Sample:

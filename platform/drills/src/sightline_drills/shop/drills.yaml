@@ -11,7 +11,7 @@ drills:
       - {name: StorefrontNoTraffic, within: 3m}
     # No `cause`: after the short warm-up, the analysis finds no baseline to compare the silence with.
     quiet:
-      - name: PaymentsSlow
+      - name: CheckoutSlow
       - name: OrdersShipLate
 
   - name: dead-payments
@@ -20,11 +20,11 @@ drills:
     start: {shop: kill payments}
     stop: {shop: start payments}
     fires:
-      - {name: PaymentsNoTraffic, within: 3m}
-      - {name: CheckoutErrors, within: 10m}
+      - {name: PurchasesNoTraffic, within: 3m}
+      - {name: BuyingErrors, within: 10m}
     cause: payments
     quiet:
-      - tags: ["service:catalog"]
+      - name: BrowsingErrors
       - tags: ["service:cart"]
 
   - name: hanging-cart
@@ -33,10 +33,10 @@ drills:
     start: {shop: pause cart}
     stop: {shop: resume cart}
     fires:
-      - {name: CartNoTraffic, within: 3m}
+      - {name: PurchasesNoTraffic, within: 3m}
     cause: cart
     quiet:
-      - tags: ["service:catalog"]
+      - name: BrowsingErrors
 
   - name: failing-payments
     description: The payment processor fails every payment.
@@ -49,12 +49,8 @@ drills:
     stop:
       request: {method: DELETE, url: "${payments}/admin/faults/failing_payment", headers: *admin}
     fires:
-      - {name: PaymentFailures, within: 8m}
-    max_pages: 3 # one each for payments, checkouts and the storefront
-    quiet:
-      - tags: ["service:catalog"]
-      - tags: ["service:cart"]
-      - tags: ["service:fulfilment"]
+      - {name: BuyingErrors, within: 8m}
+    max_pages: 1
 
   - name: slow-payments
     description: Every payment takes 1.5 s.
@@ -64,11 +60,8 @@ drills:
     stop:
       request: {method: DELETE, url: "${payments}/admin/faults/slow_payment", headers: *admin}
     fires:
-      - {name: PaymentsSlow, within: 1h}
-    quiet:
-      - tags: ["service:catalog"]
-      - tags: ["service:cart"]
-      - name: PaymentFailures
+      - {name: CheckoutSlow, within: 1h}
+    max_pages: 1
 
   - name: slow-query
     description: Every query of the catalog takes 0.6 s.
@@ -78,10 +71,8 @@ drills:
     stop:
       request: {method: DELETE, url: "${catalog}/admin/faults/slow_query", headers: *admin}
     fires:
-      - {name: CatalogSlow, within: 1h}
-    quiet:
-      - tags: ["service:payments"]
-      - tags: ["service:fulfilment"]
+      - {name: BrowsingSlow, within: 25m}
+    max_pages: 1
 
   - name: n-plus-one
     description: A list of products makes a query of 30 ms for each product.
@@ -91,10 +82,8 @@ drills:
     stop:
       request: {method: DELETE, url: "${catalog}/admin/faults/n_plus_one", headers: *admin}
     fires:
-      - {name: ProductListSlow, within: 1h}
-    quiet:
-      - tags: ["service:payments"]
-      - tags: ["service:fulfilment"]
+      - {name: BrowsingSlow, within: 1h}
+    max_pages: 1
 
   - name: locked-database
     description: Another process holds the write lock of the orders.
@@ -102,9 +91,9 @@ drills:
     start: {shop: lock orders}
     stop: {shop: unlock orders}
     fires:
-      - {name: CheckoutErrors, within: 10m}
+      - {name: BuyingErrors, within: 10m}
     quiet:
-      - name: CatalogSlow
+      - name: BrowsingSlow
 
   - name: redis-down
     description: Orders are accepted, and wait in the outbox.
@@ -114,12 +103,6 @@ drills:
     fires:
       - {name: OrdersShipLate, within: 15m}
     max_pages: 1
-    quiet:
-      - tags: ["service:storefront"]
-      - tags: ["service:catalog"]
-      - tags: ["service:cart"]
-      - tags: ["service:orders"]
-      - tags: ["service:payments"]
 
   - name: stopped-consumer
     description: Fulfilment is healthy, but reads no messages.
@@ -131,12 +114,6 @@ drills:
     fires:
       - {name: OrdersShipLate, within: 15m}
     max_pages: 1
-    quiet:
-      - tags: ["service:storefront"]
-      - tags: ["service:catalog"]
-      - tags: ["service:cart"]
-      - tags: ["service:orders"]
-      - tags: ["service:payments"]
 
   - name: dropped-messages
     description: Fulfilment acknowledges half of the orders without shipping them.
@@ -148,12 +125,6 @@ drills:
     fires:
       - {name: OrdersShipLate, within: 35m}
     max_pages: 1
-    quiet:
-      - tags: ["service:storefront"]
-      - tags: ["service:catalog"]
-      - tags: ["service:cart"]
-      - tags: ["service:orders"]
-      - tags: ["service:payments"]
 
   - name: bad-version
     description: Version 1.1.0 of the cart reads a field that the catalog does not send.
@@ -163,9 +134,8 @@ drills:
       - request: {method: PUT, url: "${cart}/admin/faults/renamed_field", headers: *admin}
     stop: {shop: start cart 1.0.0}
     fires:
-      - {name: CartErrors, within: 15m}
-    quiet:
-      - tags: ["service:catalog"]
+      - {name: BuyingErrors, within: 8m}
+    max_pages: 1
 
   - name: wrong-answer
     description: The catalog answers with status 200 and no products, so nobody can buy.
@@ -175,10 +145,8 @@ drills:
     stop:
       request: {method: DELETE, url: "${catalog}/admin/faults/empty_results", headers: *admin}
     fires:
-      - {name: OrdersNoTraffic, within: 3m}
-    quiet:
-      - tags: ["service:storefront"]
-      - tags: ["service:catalog"]
+      - {name: PurchasesNoTraffic, within: 3m}
+    max_pages: 1
 
   - name: no-fault
     description: A healthy shop pages nobody.

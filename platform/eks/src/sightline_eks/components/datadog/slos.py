@@ -79,9 +79,9 @@ def _compile_cluster() -> tuple[Slo, ...]:
 
 @cache
 def _compile_shop() -> tuple[Slo, ...]:
-    # No journeys run in the cluster.
+    # No journeys run in the cluster, and `orders-purchases` is there for its alert on missing traffic.
     slos = compile_builtin_specs(read_texts([str(shop_path("slo/specs/shop"))])).slos
-    return tuple(slo for slo in slos if slo.kind != "journey")
+    return tuple(slo for slo in slos if slo.kind != "journey" and slo.key != "orders-purchases")
 
 
 def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping[str, str]) -> Slo:
