@@ -125,3 +125,4 @@ def full_broker(system: System) -> Iterator[None]:
     system.broker.run("CONFIG", "SET", "maxmemory", "500kb")
     yield
     system.broker.run("CONFIG", "SET", "maxmemory", "0")
+    system.services["worker"].restart_if_dead()

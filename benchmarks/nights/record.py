@@ -90,6 +90,7 @@ class Recording:
                 else:
                     self._play_night(system)
                 self.interrupted.wait(self.options.tail)
+                self.traffic.try_everything()
             finally:
                 self.truth["end"] = time.time()
                 self.truth["changes"] = [asdict(change) for change in system.changes]
@@ -149,7 +150,10 @@ class Recording:
         for fault in self._choose_faults():
             if not self.interrupted.is_set():
                 self._play_fault(system, fault)
+                self.traffic.start_one_of_each()
                 self.interrupted.wait(self.options.trial)
+        if self.options.faults:
+            return
         for change in self.night.HARMLESS_CHANGES:
             if not self.interrupted.is_set():
                 self._make_harmless_change(system, change)
@@ -162,6 +166,8 @@ class Recording:
         start = None
         with self.noting_problems(), fault.apply(system) as trigger:
             start = trigger.change.live_at if trigger else time.time()
+            if self.options.trial:
+                self.traffic.start_one_of_each()
             self.interrupted.wait(self.options.trial or fault.seconds)
         if start is None:
             return
@@ -188,7 +194,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("folder", type=Path, help="a new or empty folder")
     parser.add_argument("--installation", type=Path, required=True, metavar="DIR", help="made if it is missing")
     parser.add_argument("--port", type=int, default=22000, help="the first of 15 ports (default: %(default)s)")
-    parser.add_argument("--rate", type=float, default=1.7, help="visits a second (default: %(default)s)")
+    parser.add_argument("--rate", type=float, default=1.5, help="visits a second (default: %(default)s)")
     parser.add_argument("--baseline", type=float, default=300, metavar="SECONDS", help="default: %(default)s")
     parser.add_argument("--tail", type=float, default=90, metavar="SECONDS", help="the time after the last fault")
     parser.add_argument("--faults", type=int, nargs="*", choices=range(1, 13), metavar="NUMBER", help="default: all")

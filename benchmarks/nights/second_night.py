@@ -1,6 +1,7 @@
 """The faults and the harmless changes of the second night. Reading this file ends its use as a blind test."""
 
 import contextlib
+import select
 import signal
 import threading
 from collections.abc import Iterator
@@ -38,7 +39,7 @@ def stalling_cache(system: System) -> Iterator[None]:
         yield
 
 
-@fault(at=330, seconds=140, symptom="errors", services=("web",), place="fraud")
+@fault(at=330, seconds=140, symptom="errors", services=("web", "worker"), place="fraud")
 def rate_limited(system: System) -> Iterator[None]:
     """The provider of fraud checks answers 429, because the shop's quota is used up."""
     with system.providers["fraud"].answering(status=429):
@@ -72,12 +73,12 @@ def flag_before_migration(system: System) -> Iterator[Trigger]:
 
 @fault(at=910, seconds=120, symptom="latency", services=("worker",), place="crm")
 def slow_webhook_receiver(system: System) -> Iterator[None]:
-    """The receiver of the shop's webhooks takes 20 seconds, which ties up the worker while carts wait."""
-    with system.providers["crm"].answering(seconds=20):
+    """The receiver of the shop's webhooks takes over 20 seconds, which ties up the worker while carts wait."""
+    with system.providers["crm"].answering(seconds=23):
         yield
 
 
-@fault(at=1000, seconds=100, symptom="errors", services=("web",), place="web")
+@fault(at=1000, seconds=100, symptom="errors", services=("web", "worker"), place="web")
 def tight_timeout(system: System) -> Iterator[Trigger]:
     """The timeout of fraud checks is set to 20 milliseconds instead of 20 seconds, and then set back."""
     with system.configured("web", "SHOP_FRAUD_TIMEOUT", "0.02") as trigger:
@@ -111,7 +112,7 @@ def misspelt_queue(system: System) -> Iterator[Trigger]:
         yield trigger
 
 
-@fault(at=1385, seconds=75, symptom="errors", services=("web",), place="database")
+@fault(at=1385, seconds=75, symptom="errors", services=("web", "worker"), place="database")
 def stopped_database(system: System) -> Iterator[None]:
     """The database is down, and refuses connections."""
     system.database.stop()
@@ -123,6 +124,12 @@ def stopped_database(system: System) -> Iterator[None]:
 def killed_web(system: System) -> Iterator[None]:
     """The web service is killed, as for lack of memory, and nothing restarts it."""
     web = system.services["web"]
+
+    def turn_away(_: threading.Event) -> None:
+        while select.select([web.listener], [], [], 0)[0]:
+            web.listener.accept()[0].close()
+
     web.processes[-1].stop(signal.SIGKILL)
-    yield
-    web.start(web.build)
+    with repeating(turn_away, pause_seconds=0.1):
+        yield
+    web.restart_if_dead()

@@ -87,13 +87,18 @@ class Service:
             command += ["--preload", "--threads=16", "--no-control-socket"]
         else:
             command += [self.programs / "celery", "--app=entry:app", "worker", f"--hostname={instance}"]
-            command += ["--concurrency=4", "--without-gossip", "--without-mingle", "--without-heartbeat"]
+            command += ["--concurrency=3", "--without-gossip", "--without-mingle", "--without-heartbeat"]
             if queues := variables.get("SHOP_QUEUES"):
                 command.append(f"--queues={queues}")
         process = Process(command, self.log, variables, descriptors=descriptors)
         self.processes.append(process)
         process.wait_until(ready_file.exists)
         self.build = build
+
+    def restart_if_dead(self) -> None:
+        """Do what a supervisor would."""
+        if not self.processes[-1].alive:
+            self.start(self.build)
 
     def retire_old_instances(self) -> None:
         """Let all instances but the newest finish their work and end."""

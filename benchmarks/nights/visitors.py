@@ -88,8 +88,8 @@ class Visitor:
 
 
 MIX = {
-    Visitor.open_page: 6,
-    Visitor.open_widget: 5,
+    Visitor.open_page: 5,
+    Visitor.open_widget: 6,
     Visitor.list_products: 3,
     Visitor.fill_cart: 5,
     Visitor.place_order: 1,
@@ -118,6 +118,11 @@ class Traffic:
         for action in MIX:
             action(Visitor(self.shop, 0))
 
+    def start_one_of_each(self) -> None:
+        """Start a further visit of each kind, so that a short trial misses none."""
+        for action in MIX:
+            self._start(action)
+
     def count(self, start: float, end: float) -> dict[str, int]:
         """Count the finished visits that began between two Unix times."""
         visits = [visit for visit in self.visits if start <= visit.at < end]
@@ -133,7 +138,10 @@ class Traffic:
             for action in deck:
                 if self._stopped.wait(self._random.uniform(0.3, 1.7) / self.rate):
                     return
-                threading.Thread(target=self._visit, args=[action], daemon=True).start()
+                self._start(action)
+
+    def _start(self, action: Callable[[Visitor], None]) -> None:
+        threading.Thread(target=self._visit, args=[action], daemon=True).start()
 
     def _visit(self, action: Callable[[Visitor], None]) -> None:
         visitor = Visitor(self.shop, self._random.randrange(len(EVENTS)))
