@@ -22,14 +22,14 @@ HARMLESS_CHANGES = (
 
 @fault(at=0, seconds=100, symptom="latency", services=("web", "worker"), place="database")
 def locked_table(system: System) -> Iterator[None]:
-    """A backfill locks the table of products for five seconds with each batch."""
+    """A backfill locks the table of products for four seconds with each batch."""
 
     def run_batch(stopped: threading.Event) -> None:
         with system.database.connect() as connection, connection.transaction():
             connection.execute("LOCK TABLE pretixbase_item")
-            stopped.wait(5)
+            stopped.wait(4)
 
-    with repeating(run_batch, pause_seconds=1):
+    with repeating(run_batch, pause_seconds=2):
         yield
 
 

@@ -173,7 +173,7 @@ class Recording:
             return
         end = time.time()
         if trigger and trigger.remedy:
-            end = trigger.remedy.done_at
+            end = trigger.remedy.live_at
         entry = {
             "id": fault.id,
             "number": self.faults.index(fault) + 1,

@@ -35,7 +35,7 @@ def stalling_cache(system: System) -> Iterator[None]:
         system.cache.run("CLIENT", "PAUSE", 3000, "ALL")
         stopped.wait(3)
 
-    with repeating(block, pause_seconds=0.7):
+    with repeating(block, pause_seconds=1.5):
         yield
 
 
@@ -101,7 +101,7 @@ def starved_database(system: System) -> Iterator[None]:
             with contextlib.suppress(psutil.NoSuchProcess):
                 process.resume()
 
-    with repeating(stall, pause_seconds=0.8):
+    with repeating(stall, pause_seconds=1.5):
         yield
 
 
