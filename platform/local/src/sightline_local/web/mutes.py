@@ -29,7 +29,7 @@ class Mutes:
 
     def describe(self, monitors: Iterable[Mapping[str, Any]]) -> dict[str, int | None] | None:
         """Return until when none of these monitors notifies; None if one does. Of groups, those that alert count."""
-        mutings = []
+        mutings: list[Muting | None] = []
         for monitor in monitors:
             states = self._backend.group_states.groups(str(monitor["id"]))
             alerting = [group for group, state in states.items() if state.state is State.ALERT]
