@@ -16,6 +16,7 @@ PRODUCTS_PER_EVENT = 3
 API = "/api/v1/organizers/hall/events"
 PATIENCE_SECONDS = 10
 SLOW_SECONDS = 1.5
+FIRST_POLL_SECONDS = 0.3
 POLL_SECONDS = 2
 
 
@@ -58,8 +59,10 @@ class Visitor:
         path = f"/hall/{self.event}/w/{secrets.token_hex(8)}/cart/add"
         answer = self._send("POST", path, data={f"item_{self.product}": 1, "ajax": 1}).json()
         check_path = answer.get("check_url")
+        pause = FIRST_POLL_SECONDS
         while not answer["ready"]:
-            time.sleep(POLL_SECONDS)
+            time.sleep(pause)
+            pause = POLL_SECONDS
             if time.monotonic() > deadline:
                 raise TimeoutError("the cart was not confirmed")
             answer = self._send("GET", check_path).json()
