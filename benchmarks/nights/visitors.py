@@ -16,6 +16,7 @@ PRODUCTS_PER_EVENT = 3
 API = "/api/v1/organizers/hall/events"
 PATIENCE_SECONDS = 10
 SLOW_SECONDS = 1.5
+FIRST_POLL_SECONDS = 0.3
 POLL_SECONDS = 2
 
 
@@ -58,8 +59,10 @@ class Visitor:
         path = f"/hall/{self.event}/w/{secrets.token_hex(8)}/cart/add"
         answer = self._send("POST", path, data={f"item_{self.product}": 1, "ajax": 1}).json()
         check_path = answer.get("check_url")
+        pause = FIRST_POLL_SECONDS
         while not answer["ready"]:
-            time.sleep(POLL_SECONDS)
+            time.sleep(pause)
+            pause = POLL_SECONDS
             if time.monotonic() > deadline:
                 raise TimeoutError("the cart was not confirmed")
             answer = self._send("GET", check_path).json()
@@ -88,8 +91,8 @@ class Visitor:
 
 
 MIX = {
-    Visitor.open_page: 6,
-    Visitor.open_widget: 5,
+    Visitor.open_page: 5,
+    Visitor.open_widget: 6,
     Visitor.list_products: 3,
     Visitor.fill_cart: 5,
     Visitor.place_order: 1,
@@ -118,6 +121,11 @@ class Traffic:
         for action in MIX:
             action(Visitor(self.shop, 0))
 
+    def start_one_of_each(self) -> None:
+        """Start a further visit of each kind, so that a short trial misses none."""
+        for action in MIX:
+            self._start(action)
+
     def count(self, start: float, end: float) -> dict[str, int]:
         """Count the finished visits that began between two Unix times."""
         visits = [visit for visit in self.visits if start <= visit.at < end]
@@ -133,7 +141,10 @@ class Traffic:
             for action in deck:
                 if self._stopped.wait(self._random.uniform(0.3, 1.7) / self.rate):
                     return
-                threading.Thread(target=self._visit, args=[action], daemon=True).start()
+                self._start(action)
+
+    def _start(self, action: Callable[[Visitor], None]) -> None:
+        threading.Thread(target=self._visit, args=[action], daemon=True).start()
 
     def _visit(self, action: Callable[[Visitor], None]) -> None:
         visitor = Visitor(self.shop, self._random.randrange(len(EVENTS)))
