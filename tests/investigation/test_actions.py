@@ -20,11 +20,22 @@ def failing(error, kind="database"):
     {
         "a new client": (["no_answer"], {"kind": "database", "client": "jobs"}, "Look at what jobs runs on x"),
         "a silent database": (["no_answer"], {"kind": "database"}, "Check whether x is up, and accepts"),
-        "a slow one": (["latency", "no_answer"], {"kind": "database"}, "Check the locks"),
+        "a slow one": (["latency", "no_answer"], {"kind": "database"}, "Look for locks in x"),
         "it refuses": (["errors"], failing("dial tcp: connect: connection refused"), "Check whether x is up"),
         "it shuts down": (["errors"], failing("FATAL: the database system is shutting down"), "Check whether x is up"),
-        "it times out": (["no_answer"], failing("read tcp: i/o timeout"), "Check whether x is blocked"),
-        "its users leave": (["errors"], failing("context canceled"), "Check whether x is blocked"),
+        "it times out": (["no_answer"], failing("read tcp: i/o timeout"), "Look for locks in x"),
+        "its users leave": (["errors"], failing("context canceled", "cache"), "Check whether x is blocked"),
+        "it names a lock": (["errors"], failing("deadlock detected"), "Find the transaction that holds the lock"),
+        "a block is none": (["errors"], failing("could not read block 7"), "Read the error"),
+        "a full disk": (["errors"], failing("ENOSPC", "service"), "Free or add disk space for x or what it uses"),
+        "a cache at its limit": (["errors"], failing("max number of clients reached", "cache"), "Find out which clients"),
+        "it has ended": (
+            ["errors"], {"kind": "node", "measure": "errors", "ended_at": 61_000},
+            "The failures ended at 00:01:01 UTC. Find out what happened to x"
+        ),
+        "though its trigger may remain": (
+            ["errors"], {"trigger": FLAG, "ended_at": 61_000}, "The fault ended at 00:01:01 UTC. Check whether the flag f"
+        ),
         "it is read-only": (["errors"], failing("cannot execute INSERT in a read-only transaction"), "Read the error"),
         "a dead cache": (["errors"], failing("ECONNREFUSED", "cache"), "Check whether x is up"),
         "a slow cache": (["latency"], {"kind": "cache"}, "Check the load and the slow commands"),

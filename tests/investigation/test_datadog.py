@@ -245,7 +245,7 @@ def test_an_unrelated_failure_is_no_example_of_slowness(backend):
     """Datadog indexes every failed span. This one's text would give the advice to check whether the database is up."""
     (cause,) = ask(backend, Question(("till",), "peers")).causes
     assert not cause.trace.error
-    assert cause.action.startswith("Check the locks")
+    assert cause.action.startswith("Look for locks in MySQL `books` at db2.internal")
 
 
 def test_latency_is_compared_by_host(backend):
@@ -317,16 +317,16 @@ def test_links_lead_to_the_app_of_the_site():
 @pytest.mark.parametrize(
     ("operation", "tags", "naming"),
     [
-        ("requests.request", {"hostname": "api.example"}, ("peer.hostname", "external")),
+        ("requests.request", {"hostname": "api.example"}, ("peer.hostname", "external", None, None)),
         ("requests.request", {"hostname": "blocked-ip-address:8080"}, None),
         (
             "pg.query",
             {"hostname": "localhost", "db.name": "books", "db.system": "postgres"},
-            ("peer.db.name", "database"),
+            ("peer.db.name", "database", "postgres", "books"),
         ),
-        ("redis.command", {"db.name": "0", "db.system": "redis"}, ("peer.db.system", "cache")),
+        ("redis.command", {"db.name": "0", "db.system": "redis"}, ("peer.db.system", "cache", "redis", "0")),
         ("sqlite.query", {"db.system": "sqlite"}, None),
-        ("kafka.produce", {"messaging.destination": "paid"}, ("peer.messaging.destination", "queue")),
+        ("kafka.produce", {"messaging.destination": "paid"}, ("peer.messaging.destination", "queue", None, None)),
     ],
 )
 def test_a_peer_is_named_by_its_most_exact_tag(operation, tags, naming):

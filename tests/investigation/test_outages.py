@@ -68,15 +68,15 @@ HEALTHY = book()
 HANG_UP = book(seats(), unsent(CANCELLED), status=500, seen=HUNG_UP)
 FROZEN = book(call("booking", "seats", ms=5000, error=CANCELLED), status=500, seen=HUNG_UP)
 HIDDEN = book(unsent(REFUSED), status=401)
-DEAD_DATABASE = "db does not answer"
+DEAD_DATABASE = "PostgreSQL `office` at db does not answer"
 CASES = {
     "a dead database's spans have no address": (fail_query(REFUSED, address=""), DEAD_DATABASE),
     "nor its name": (fail_query(REFUSED, address="", name=""), DEAD_DATABASE),
     "its driver only tries to connect": (fail_query(REFUSED, address="", statement="connect"), DEAD_DATABASE),
     "another database is not this one": (
-        fail_query(REFUSED, address="", name="archive"), "The calls of seats to postgresql fail"
+        fail_query(REFUSED, address="", name="archive"), "The calls of seats to PostgreSQL `archive` fail"
     ),
-    "a wrong address is the caller's": (fail_query(REFUSED, address="old:5432"), "The calls of seats to old fail"),
+    "a wrong address is the caller's": (fail_query(REFUSED, address="old:5432"), "The calls of seats to PostgreSQL `office` at old fail"),
     "a panic leaves no status": (book(seats(), status=None, seen={"status_code": 500}), "Errors in booking"),
     "users hang up": (sometimes(HANG_UP), "unchanged"),
     "during a query": (

@@ -59,17 +59,17 @@ CASES = {
     "dead database": (
         web(query("web")),
         web(query("web", error="could not connect"), **GAVE_UP),
-        "postgresql does not answer",
+        "PostgreSQL does not answer",
     ),
     "failing query": (
         web(query("web")),
         web(query("web", error="no such column"), error="500"),
-        "Errors in postgresql",
+        "Errors in PostgreSQL",
     ),
     "slow shared database": (
         web(query("web"), bank(query())),
         web(query("web", 300), bank(query(ms=300))),
-        "Slow requests in postgresql",
+        "Slow requests in PostgreSQL",
     ),
     "usual slowest": (web(SEARCH, bank()), web(SEARCH, bank(ms=300)), "Slow requests in bank"),
     "parallel calls": (web(*PRICES, parallel=True), web(*PRICES, parallel=True, ms=850), "Slow requests in web"),
@@ -78,14 +78,14 @@ CASES = {
         web(bank(call("bank", "b", LEDGER, ms=300)) | {"ms": 300}),
         "Calls wait on their way to bank",
     ),
-    "multiplied calls": (web(bank(query())), web(bank(*[query()] * 8)), "bank makes more calls"),
-    "early return": (web(bank(query()), LEDGER), web(bank()), "The calls of bank changed"),
+    "multiplied calls": (web(bank(query())), web(bank(*[query()] * 8)), "N+1 in bank, which runs one query 8 times a request: SELECT x"),
+    "early return": (web(bank(query()), LEDGER), web(bank()), "bank no longer makes a call: SELECT x on postgresql"),
     "missing log line": (
         web(bank(logs=[("info", "start"), ("info", "paid 17")])),
         web(bank(logs=[("info", "start")])),
-        "The logs of bank changed",
+        "bank no longer logs a line: paid",
     ),
-    "error without a level": (HEALTHY, web(bank(logs=[("", "12:00:01 ERROR no rate")])), "bank logs errors"),
+    "error without a level": (HEALTHY, web(bank(logs=[("", "12:00:01 ERROR no rate")])), "bank logs errors: ERROR no rate"),
     "empty result": (
         web(bank(logs=[("info", "found", ("rows", 3))])),
         web(bank(logs=[("info", "found", ("rows", 0))]), **GAVE_UP),
@@ -109,7 +109,7 @@ CASES = {
     "refusals": (HEALTHY, web(bank(status_code=429), **GAVE_UP), "bank answers with status 429"),
     "stopped consumer": (web(send(MAIL)), web(send()), "mail does not process its messages"),
     "late consumer": (web(send(MAIL)), web(send(MAIL | {"wait": 4000})), "Messages wait for mail"),
-    "dead queue": (web(send(MAIL)), web(send(error="Connection refused")), "kafka does not answer"),
+    "dead queue": (web(send(MAIL)), web(send(error="Connection refused")), "Kafka does not answer"),
     "silence": (HEALTHY, None, "web is silent: it is down, or no requests reach it"),
 }
 
@@ -233,7 +233,7 @@ def test_gauges_and_logs_are_enough_without_spans():
     telemetry.add_rows("input_logs", range(ONSET - 300, END, 3), service="db", level="info", message="checkpoint")
     telemetry.add_rows("input_logs", range(ONSET, END, 3), service="db", level="error", message="too many clients")
     report = telemetry.ask(start=ONSET * 1000)
-    assert titles(report) == ["High CPU usage in bank", "The logs of db changed"]
+    assert titles(report) == ["High CPU usage in bank", "db now logs a line: too many clients"]
     assert (report.causes[1].log.message, gaps(report)["traces"]) == ("too many clients", "none found")
 
 

@@ -68,7 +68,7 @@ def test_a_vague_onset_fits_only_the_changes_of_a_suspect():
     {
         "the exact time": (change("db", 999), change("bank", 900)),
         "the more suspect service": (change("bank", 990), change("db", 1000)),
-        "a suspect before the path": (change("bank", 900), change("web", 1000)),
+        "a suspect before the path": (change("bank", 900, "flag"), change("web", 1000)),
         "the change before its repair": (change("bank", 900, "flag"), change("bank", 1040, "flag")),
         "the nearer one": (change("bank", 1000, "flag"), change("bank", 990)),
     },

@@ -63,9 +63,9 @@ def test_lost_spans_are_no_fault_of_a_consumer(kind, losses, count):
 @table(
     "row, said, figures",
     {
-        "an error": (step("error", 0, 500), "web logs: web logs errors", (0, 0.5, "ratio")),
+        "an error": (step("error", 0, 500), "web logs: web logs errors: x", (0, 0.5, "ratio")),
         "a consumer": (step("consumer", 1000, 250), "x no_answer: x does not process its messages", (1, 0.25, "ratio")),
-        "more calls": (step("call", 1000, {9: 1000}), "web calls: web makes more calls", (1, 9, "per_request")),
+        "more calls": (step("call", 1000, {9: 1000}), "web calls: web makes more calls: x", (1, 9, "per_request")),
         "fewer calls": (step("call", {9: 1000}, 1000), "web calls: ", (9, 1, "per_request")),
         "many new lines": (step("log", 0, {3: 1000}), "web logs: ", (0, 3, "per_request")),
     },

@@ -20,15 +20,15 @@ class Spans:
     def rows(self, sql, slow_ms=0, **_):
         before, after = self.failed
         if sql == symptoms._FAILURE_TOTALS:
-            return [(before, before / 1000, after, 1000, 1000, after)]
+            return [(before, after, 1000, 1000, after)]
         if sql == symptoms._FAILED:
             return [("web", "db", (after - before) * self.share), ("web", "bank", -1)]
         if sql == symptoms._DURATIONS:
             ones, usual = [1] * 100, [100] * 100
-            return [(usual, usual, self.ms, usual, ones, ones)] if self.ms else []
+            return [("web", usual, usual, self.ms, usual, ones, ones)] if self.ms else []
         if sql == symptoms._SPENT:
             return [("web", "db", sum(ms - 100 for ms in self.ms if ms >= slow_ms) * self.share, 0)]
-        return [("web",)]
+        return [("web", [], after - before, 0, before / 1000, after / 1000, False)]
 
 
 def find(spans, strong=(), *, changed=True, **question):

@@ -21,9 +21,9 @@ LINKS = (Link("Commit", "https://git/a|b> <!channel>)"), Link("Monitor", "https:
 QUOTED = "https://git/a%7Cb%3E%20%3C%21channel%3E%29"
 
 
-def opened(title="Title", parts=("Users", "Version 2", "Roll back"), evidence=("Path: a",), links=LINKS):
+def opened(title="Title", parts=("Users", "Version 2", "Roll back"), details=("Error: a",), links=LINKS):
     summary = Summary(*parts)
-    text = "\n".join([*(f"{label}: {part}" for label, part in summary.parts), *evidence])
+    text = "\n".join([*(f"{label}: {part}" for label, part in summary.parts), *details])
     return message(title=title, text=text, summary=summary, links=links)
 
 
@@ -93,27 +93,26 @@ def test_the_schema_refuses_a_wrong_card():
     assert not load_validator().is_valid(card)
 
 
-def test_slack_shows_the_title_the_parts_the_links_and_the_evidence():
+def test_slack_shows_the_title_the_parts_the_error_and_the_links():
     body = build_slack_body(opened())
-    assert [(block["type"], block.get("text", block.get("elements", [{}])[0])["text"]) for block in body["blocks"]] == [
+    assert [(block["type"], block["text"]["text"]) for block in body["blocks"]] == [
         ("header", "🔴 Title"),
         ("section", "Impact: Users"),
         ("section", "Cause: Version 2"),
         ("section", "Action: Roll back"),
+        ("section", "Error: a"),
         ("section", f"<{QUOTED}|Commit> · <https://app/monitors/1?a=1&amp;b=2|Monitor>"),
-        ("context", "Path: a"),
     ]
     assert body["text"] == "Title\nImpact: Users\nCause: Version 2\nAction: Roll back"
 
 
-def test_teams_shows_the_title_the_parts_and_the_links_above_a_fold():
+def test_teams_shows_the_title_the_parts_the_error_and_the_links():
     card = build_card(opened())
-    assert "".join(list_texts(card["body"], "TextRun")) == "TitleImpact: UsersCause: Version 2Action: Roll back"
+    assert "".join(list_texts(card, "TextRun")) == "TitleImpact: UsersCause: Version 2Action: Roll backError: a"
     assert [(link["title"], link["url"]) for link in card["body"][-1]["actions"]] == [
         ("Commit", QUOTED),
         ("Monitor", LINKS[1].link),
     ]
-    assert list_texts(card["actions"], "TextRun") == ["Path: a"]
     assert build_teams_body(opened())["summary"] == "Title"
 
 
@@ -133,30 +132,18 @@ def test_telemetry_reaches_teams_unchanged_and_only_in_text_runs():
     assert not re.search(r"[<>@\[{]", "".join(value for value in rest if isinstance(value, str)))
 
 
-def test_a_message_without_a_summary_is_not_in_small_print():
-    """Its text may say that a recovery is not confirmed."""
+def test_a_chat_shows_six_lines_between_the_title_and_the_links():
+    """A message that an earlier release has queued may have more."""
     lines = [f"line {number}" for number in range(20)]
     sent = message(kind="closed", text="\n".join(lines))
-    assert build_slack_body(sent)["blocks"][1]["text"]["text"] == sent.text
-    assert list_texts(build_card(sent)["body"], "TextRun") == ["Title", *lines]
+    assert build_slack_body(sent)["blocks"][1]["text"]["text"].splitlines() == lines[:6]
+    assert list_texts(build_card(sent)["body"], "TextRun") == ["Title", *lines[:6]]
 
 
-@table(
-    "sent, last",
-    {
-        "all fits": (opened(evidence=["a"] * 8), "a"),
-        "too many lines": (opened(evidence=["a"] * 11), "… and 3 more in the watcher's output"),
-        "too much text": (opened(evidence=["a" * 1000] * 3), "… and 1 more in the watcher's output"),
-        "a long link": (
-            opened(links=(Link("Commit", "http://a/" + "b" * 3000),)),
-            "… and 1 more in the watcher's output",
-        ),
-        "a long line": (opened(evidence=["&" * 1000]), "&" * 299 + "…"),
-    },
-)
-def test_what_is_left_out_is_marked(sent, last):
-    assert html.unescape(list_texts(build_slack_body(sent), "plain_text")[-1]).splitlines()[-1] == last
-    assert list_texts(build_card(sent), "TextRun")[-1] == last
+def test_a_long_line_is_cut_and_a_long_link_left_out():
+    sent = opened(details=["&" * 1000], links=(Link("Commit", "http://a/" + "b" * 3000),))
+    assert html.unescape(build_slack_body(sent)["blocks"][-1]["text"]["text"]) == "&" * 559 + "…"
+    assert list_texts(build_card(sent), "TextRun")[-1] == "&" * 559 + "…"
 
 
 @table(

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -66,11 +67,23 @@ def test_it_prints_the_incidents_of_its_project_once(backend, tmp_path, monkeypa
     assert (tmp_path / "err").read_text().count("resuming 1 open incident") == 1
     lines = (tmp_path / "out").read_text().splitlines()
     assert lines[0].startswith("Likely cause: Errors in bank (prod, incident ")
-    assert [line.partition(",")[0] for line in lines if line.startswith("Alert: ")] == ["Alert: web"]
+    labels = ["Impact", "Cause", "Action", "Error", "Example trace", "Details", "Cause", ""]
+    assert [line.partition(":")[0] for line in lines[1:]] == labels
     assert run(["investigate", "--watch"]) == 2
     assert "the state is that of another server" in capsys.readouterr().err
     assert run(["investigate", "--watch", "--env", "prd"]) == 2
     assert "unknown environment" in capsys.readouterr().err
+
+
+def test_sigterm_ends_a_poll_of_an_api_that_hangs(tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.settimeout(DEADLINE_S)
+        # The local source would wait for two minutes.
+        with watching(tmp_path, "--source", "local", DD_HOST=f"http://127.0.0.1:{silent.getsockname()[1]}") as process:
+            with silent.accept()[0]:
+                process.terminate()
+                assert process.wait(DEADLINE_S) == 0
+    assert "Traceback" not in (tmp_path / "err").read_text()
 
 
 @pytest.mark.parametrize(

@@ -317,7 +317,7 @@ def test_an_incident_that_never_ends_keeps_its_first_alert_and_the_last_1000_tha
     "age, suspect, pause",
     {
         "at first every minute": (0, "", 60),
-        "then after half its age": (600, "", 300),
+        "then after a quarter of its age": (600, "", 150),
         "at last every 15 minutes": (9000, "", 900),
         "soon with a suspect": (9000, "mail", 30),
     },
@@ -330,11 +330,11 @@ def test_how_often_the_cause_is_checked_again(age, suspect, pause):
     assert (check(pause - 1), check(pause)) == ([], ["web"])
 
 
-def test_a_poll_checks_the_incident_that_has_waited_longest_for_its_last_five_minutes():
+def test_a_poll_checks_the_incident_that_has_waited_longest_for_its_newest_episode():
     others = [incident(BANK, alert("a"), checked_at=at(-400)), incident(BANK, alert("b", **DISK), checked_at=at(-900))]
     due = incident(BANK, alert("c"), alert("d", -100), alert("e", ended=-9), *crowd(24), checked_at=at(-500))
     (asked,) = Poll([*others, due]).source.asked
-    assert [(row.name, row.since) for row in asked[:3]] == [("c", at(-300)), ("d", at(-100)), ("s0", at(-300))]
+    assert [(row.name, row.since) for row in asked[:3]] == [("c", at(0)), ("d", at(0)), ("s0", at(0))]
     assert (len(asked), due.checked_at) == (25, at(0))
 
 

@@ -107,7 +107,7 @@ def test_an_outage_has_one_message_once_the_data_covers_it_and_one_at_its_end(ou
     outage.set("OK", "cart")
     (message,) = outage.run(3600)
     assert (message.kind, [alert.name for alert in message.alerts]) == ("recovered", ["web", "bank", "cart"])
-    assert [line[9:] for line in message.text.splitlines()[2:]] == [
+    assert [event.text for event in message.timeline] == [
         "Alert: web", "Alert: bank", "Likely cause: Errors in bank", "Alert: cart",
         "OK: web", "OK: bank", "Deployment of bank", "OK: cart",
     ]  # fmt: skip
@@ -158,7 +158,8 @@ def test_without_a_cause_it_says_what_it_compared_and_names_a_later_one(world):
     assert world.hear(180) == []
     (message,) = world.run(30)
     assert message.title.startswith("No cause found for web")
-    assert "Compared: " in message.text
+    assert "Missing: logs: none" in message.text
+    assert any(line.startswith("Compared: ") for line in message.evidence)
     assert "Missing: logs: none" in message.text
     world.causes = dict.fromkeys(("web", "bank"), likely("bank", "web"))
     world.set("Alert", "bank")
@@ -328,9 +329,8 @@ def test_a_flood_without_causes_has_few_messages_which_name_every_monitor(world)
     assert len(messages) <= 8
     assert sum(len(message.alerts) for message in messages) == 200
     for message in messages:
-        assert all(
-            f"Alert: {alert.name}," in message.text or f" {alert.monitor}" in message.text for alert in message.alerts
-        )
+        evidence = "\n".join(message.evidence)
+        assert all(f"Alert: {alert.name}," in evidence or f" {alert.monitor}" in evidence for alert in message.alerts)
 
 
 SERVICES = st.sampled_from(["web", "bank", "cart", "journey", "disk"])

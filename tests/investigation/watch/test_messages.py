@@ -23,8 +23,8 @@ WEB, ENDED = alert("web"), alert("web", ended=-60)
 LOGS = (Change("mail", "logs", "more lines", 1, 2, "per_second", 1),)
 
 
-def announce(found, *alerts, **fields):
-    return describe_incident(incident(found, *alerts or [WEB], **{"messages": 0} | fields), at(0), "monitors/1")
+def announce(found, *alerts, news=None, **fields):
+    return describe_incident(incident(found, *alerts or [WEB], **{"messages": 0} | fields), at(0), "monitors/1", news)
 
 
 def end(*alerts, found=BANK, firing=(), related=(), **fields):
@@ -38,7 +38,7 @@ def end(*alerts, found=BANK, firing=(), related=(), **fields):
         "possible": (possible("bank"), {"env": ""}, "abc-1 opened Possible cause: Errors in bank (incident abc)"),
         "none": (None, {}, "abc-1 opened No cause found for web, disk (prod, incident abc)"),
         "later": (
-            BANK, {"messages": 1},
+            BANK, {"messages": 1, "news": "The cause has changed."},
             "abc-2 changed The cause has changed. Likely cause: Errors in bank (prod, incident abc)"
         ),
     },
@@ -78,8 +78,17 @@ def test_the_title_names_the_cause_or_else_the_services(found, fields, heading):
     },
 )  # fmt: skip
 def test_the_lines_of_a_first_message(cause, fields, label, line):
-    text = announce(replace(report(*filter(None, [cause])), **fields)).text
-    assert dict(row.split(": ", 1) for row in text.splitlines()).get(label) == line
+    sent = announce(replace(report(*filter(None, [cause])), **fields))
+    assert dict(row.split(": ", 1) for row in (*sent.text.splitlines(), *sent.evidence)).get(label) == line
+
+
+def test_a_message_has_at_most_eight_lines_with_its_title_and_links():
+    trace = ExampleSpan("f00d", "1", "bank", "GET /", 0, 1, "first line\nsecond line", "to/trace")
+    cause = replace(BANK, link="to/cause", trace=trace, trigger=ChangeEvent("release", 0, "bank", link="to/commit"))
+    sent = announce(report(cause, link="to/report", missing=(Gap("a", "b"),)), *[WEB] * 9)
+    assert [line.partition(": ")[0] for line in format_body(sent).splitlines()] == [
+        "Impact", "Cause", "Action", "Error", "Change", "Example trace", "Details"
+    ]  # fmt: skip
 
 
 def test_a_first_message_begins_with_the_three_parts_and_the_link_of_the_trigger_and_lists_nearby_changes_apart():
@@ -90,7 +99,7 @@ def test_a_first_message_begins_with_the_three_parts_and_the_link_of_the_trigger
     sent = announce(report(cause, symptoms=(symptom,), nearby_changes=flags))
     lines = format_body(sent).splitlines()
     assert sent.title.startswith("Likely cause: Errors in bank, after the release of version 2 of bank (")
-    assert lines[:5] == [
+    assert lines == [
         "Impact: Errors of web rose from 0 % to 50 %.",
         "Cause: Errors in bank (likely). Version 2 of bank was released at 07:50:00 UTC by Ann (commit c0ffee1).",
         "Action: Roll back version 2 of bank.",
@@ -98,25 +107,24 @@ def test_a_first_message_begins_with_the_three_parts_and_the_link_of_the_trigger
         "Monitor: monitors/1",
     ]
     nearby = "; ".join(f"The flag {name} of mail was set to on at 07:51:00 UTC" for name in "abc")
-    assert [line for line in lines if "flag" in line] == [f"Nearby, but no trigger: {nearby}; and 1 more"]
+    assert [line for line in sent.evidence if "flag" in line] == [f"Nearby, but no trigger: {nearby}; and 1 more"]
 
 
 def test_links_are_apart_from_the_text_and_empty_ones_are_left_out():
     cause = replace(BANK, link="to/cause", trace=ExampleSpan("f00d", "1", "bank", "GET /", 0, 1, link="to/trace"))
     sent = announce(report(cause, link="to/report"))
     assert [(link.label, link.link) for link in sent.links] == [
-        ("Example trace", "to/trace"), ("Cause", "to/cause"), ("Details", "to/report"), ("Monitor", "monitors/1")
+        ("Example trace", "to/trace"), ("Details", "to/report"), ("Cause", "to/cause"), ("Monitor", "monitors/1")
     ]  # fmt: skip
-    assert ("Trace: f00d" in sent.text, "to/" in sent.text) == (True, False)
+    assert ("Trace: f00d" in sent.evidence, "to/" in sent.text) == (True, False)
     assert announce(BANK).links == end(ENDED).links == (Link("Monitor", "monitors/1"),)
 
 
 @table("count, more", {"eight": (8, []), "ten": (10, ["More alerts: 2, with the monitor IDs 7"])})
-def test_the_first_eight_alerts_are_named_and_the_last_message_lists_them_only_if_there_are_more(count, more):
+def test_the_first_eight_alerts_are_named_in_the_evidence(count, more):
     alerts = [alert(f"s{number}", number - 60, ended=0, monitor=7) for number in reversed(range(count))]
     lines = [f"Alert: s{number}, since 07:59:0{number} UTC" for number in range(8)] + more
-    assert announce(None, *alerts).text.splitlines()[3:] == lines
-    assert end(*alerts).text.partition("\nTimeline")[0].splitlines()[1:] == (lines if more else [])
+    assert list(announce(None, *alerts).evidence) == list(end(*alerts).evidence) == lines
 
 
 @table(
@@ -131,7 +139,8 @@ def test_the_first_eight_alerts_are_named_and_the_last_message_lists_them_only_i
 )
 def test_a_recovery_is_only_reported_without_a_doubt(last, fields, doubt):
     sent = end(alert("web", -900, ended=-800, status="No Data"), last, **fields)
-    kind, second = ("closed", f"A recovery is not confirmed: {doubt}.") if doubt else ("recovered", "Timeline (UTC):")
+    kind = "closed" if doubt else "recovered"
+    second = f"A recovery is not confirmed: {doubt}." if doubt else "07:45:00 UTC Alert: web"
     assert (sent.kind, sent.text.splitlines()[1]) == (kind, second)
     assert sent.title == f"{kind.capitalize()}: Errors in bank (prod, incident abc)"
 
@@ -141,18 +150,19 @@ def test_the_last_message_has_the_whole_duration_and_each_event_once_in_order():
     sent = end(alert("cart", -300, ended=-240, status=GONE), ENDED, found=None, timeline=events)
     assert sent.title.startswith("Closed: cart, web (")
     assert sent.text.splitlines()[0] == "The alerts lasted for 9 minutes."
-    assert sent.text.splitlines()[3:] == [
-        "07:50:00 Alert: web", "07:55:00 Alert: cart", "07:56:00 No longer listed: cart", "07:58:20 Rollback",
-        "07:59:00 OK: web",
+    assert [event.text for event in sent.timeline] == [
+        "Alert: web", "Alert: cart", "No longer listed: cart", "Rollback", "OK: web"
     ]  # fmt: skip
 
 
-@table("count, middle", {"30 events": (30, []), "33 events": (33, ["… 3 more, which the JSON has"])})
-def test_a_long_timeline_keeps_both_ends(count, middle):
-    sent = end(ENDED, timeline=[Event(at(number - 500), "deployment", "Release") for number in range(count - 2)])
-    lines = sent.text.splitlines()[2:]
-    assert (lines[0], lines[15:-15], lines[-1]) == ("07:50:00 Alert: web", middle, "07:59:00 OK: web")
-    assert len(sent.timeline) == count
+def test_a_long_timeline_keeps_both_ends_and_the_latest_changes():
+    events = [Event(at(number - 500), "deployment", f"Release {number}") for number in range(30)]
+    sent = end(ENDED, alert("cart", -200, ended=-100), timeline=events)
+    assert sent.text.splitlines()[1:] == [
+        "07:50:00 UTC Alert: web", "07:52:07 UTC Release 27", "07:52:08 UTC Release 28", "07:52:09 UTC Release 29",
+        "07:59:00 UTC OK: web",
+    ]  # fmt: skip
+    assert len(sent.timeline) == 34
 
 
 @table(

@@ -146,13 +146,12 @@ def test_a_chat_gets_no_mentions_and_no_markup_within_its_limit(client, monkeypa
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("cause", ["b", "b" * 9000], ids=["long evidence", "long summary"])
-def test_markdown_has_whole_links_before_the_evidence_and_8000_characters_in_teams(client, cause):
+@pytest.mark.parametrize("cause", ["b", "b" * 9000], ids=["long error", "long summary"])
+def test_markdown_has_whole_links_and_8000_characters_in_teams(client, cause):
     text = f"Impact: a\nCause: {cause}\nAction: c\n" + "x" * 9000
     sent = message(text=text, summary=Summary("a", cause, "c"), links=(Link("Commit", "http://git/a)b"),))
     open_url(f"{TEAMS}&wrap=no", "it").send(sent)
-    start, _, end = client.sent[0].partition("\n- [Commit](http://git/a%29b)\n")
-    assert (len(client.sent[0]), "x" in start, end[-1]) == (8000, False, "…")
+    assert (len(client.sent[0]), client.sent[0].endswith("…\n- [Commit](http://git/a%29b)")) == (8000, True)
 
 
 def test_a_link_in_an_event_mentions_nobody(client):

@@ -62,10 +62,10 @@ def test_two_faults_have_two_messages_without_tickets_parts_and_muted_monitors(b
         "Error: no funds",
         "Log: bank: error no funds",
     ):
-        assert part in messages[0].text
+        assert part in "\n".join([messages[0].text, *messages[0].evidence])
     start = "https://app.datadoghq.eu/" if source == "datadog" else f"{proxy.address}/#/"
     assert [link.label for link in messages[0].links if link.link.startswith(start)] == [
-        "Example trace", "Cause", "Details", "Monitor"
+        "Example trace", "Details", "Cause", "Monitor"
     ]  # fmt: skip
 
 
@@ -102,14 +102,14 @@ def test_telemetry_stays_text_in_the_bytes_for_apprise_and_plain_urls(message, u
     (request,) = server.requests
     sent = json.dumps(request.json, ensure_ascii=False)
     if url == TEAMS:
-        assert f"[Monitor]({message.links[-1].link})" in sent
+        assert f"[Details]({message.links[1].link})" in sent
     sent = sent.replace("\\\\", "")  # Markdown's escapes
     assert "\uff20pagerduty-x" in sent
     for harmful in ("@", "<", ">", "&lt;", "&gt;", "[pay]", "{{", "%%"):
         assert harmful not in sent
     assert "Likely cause: Errors in bank" in sent
     assert "100 %" in sent.replace("\xa0", " ")
-    assert all(link.link in sent.replace("&amp;", "&") for link in message.links)
+    assert all(link.link in sent.replace("&amp;", "&") for link in message.links[:3])
 
 
 def redirect(server, url, **options):
@@ -135,7 +135,7 @@ def test_an_event_mentions_nobody(backend, message):
     (event,) = backend.api("GET", f"/api/v1/events?start={now - 99}&end={now + 9}&tags=cause:bank")["events"]
     assert "pagerduty-x" in event["text"]
     assert not handles(event["title"] + event["text"])
-    assert message.links[-1].link in event["text"]
+    assert message.links[0].link in event["text"]
 
 
 @pytest.mark.parametrize(

@@ -35,8 +35,8 @@ def list_candidates(history: History, question: Question) -> list[Episode]:
     found = [row for row in near if row in concerned] or elsewhere
     found.sort(key=lambda row: (row.has_ended and row.end < alerted - history.step, -row.start))
     if found and found[0].has_ended and question.still_fires:
-        # An alert on failures does not go on because all traffic has stopped.
-        later = (row for row in concerned if row.start > alerted and row.kinds != {"silence"})
+        # An alert on failures does not go on because of slowness, or because all traffic has stopped.
+        later = (row for row in concerned if row.start > alerted and row.kinds & found[0].kinds)
         found = [*_sort(later), *found]
     return found[:_MAX_CANDIDATES]
 
@@ -58,9 +58,21 @@ class EpisodeChooser:
         """Return the periods of the first episode that has a cause."""
         for episode in candidates:
             periods = self._frame(episode)
-            if self.find_causes(periods, self.question):
-                return periods
+            if causes := self.find_causes(periods, self.question):
+                return self._cut_to_recent(periods, causes[0])
         return None
+
+    def _cut_to_recent(self, periods: Periods, cause: Cause) -> Periods:
+        """Return the last minutes of a long episode, if another cause has taken over unnoticed."""
+        window = periods.window
+        start = window.end - _RECENT_MS
+        is_about_start = any(event.kind == "alert" and event.at < start for event in self.question.events)
+        if start < window.start + _RECENT_MS or periods.ended_at is not None or is_about_start:
+            return periods
+        left_out = (*periods.left_out, Window(window.start - self.history.step, start))
+        recent = replace(periods, window=Window(start, window.end), onset=None, left_out=left_out)
+        names = [row.service for row in self.find_causes(recent, self.question)]
+        return recent if names and cause.service not in names else periods
 
     def _frame(self, episode: Episode) -> Periods:
         """Return an episode with the causes that it has inherited; without a cause of its own, from their start."""

@@ -52,7 +52,7 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     return replace(part, certain=False, trigger=trigger)
 
 
-def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part], changes: Sequence[ChangeEvent]) -> Cause:
+def complete_cause(divider: Divider, cause: Cause, parts: Sequence[Part], changes: Sequence[ChangeEvent] = ()) -> Cause:
     """Return a cause with what the `parts` behind its changes show. `changes` has those after the window too."""
     metrics = divider.metrics
     change = cause.changes[0]
