@@ -28,13 +28,13 @@ def failing(error, kind="database"):
         "it names a lock": (["errors"], failing("deadlock detected"), "Find the transaction that holds the lock"),
         "a block is none": (["errors"], failing("could not read block 7"), "Read the error"),
         "a full disk": (["errors"], failing("ENOSPC", "service"), "Free or add disk space for x or what it uses"),
-        "a cache at its limit": (["errors"], failing("max number of clients reached", "cache"), "Find out which clients"),
+        "a cache at its limit": (["errors"], failing("max number of clients reached", "cache"), "Find out which"),
         "it has ended": (
             ["errors"], {"kind": "node", "measure": "errors", "ended_at": 61_000},
             "The failures ended at 00:01:01 UTC. Find out what happened to x"
         ),
         "though its trigger may remain": (
-            ["errors"], {"trigger": FLAG, "ended_at": 61_000}, "The fault ended at 00:01:01 UTC. Check whether the flag f"
+            ["errors"], {"trigger": FLAG, "ended_at": 61_000}, "The fault ended at 00:01:01 UTC. Check whether the f"
         ),
         "it is read-only": (["errors"], failing("cannot execute INSERT in a read-only transaction"), "Read the error"),
         "a dead cache": (["errors"], failing("ECONNREFUSED", "cache"), "Check whether x is up"),

@@ -46,9 +46,13 @@ OUTAGE = (600, 670, 1)
 CASES = {
     "healthy": ([route()], []),
     "an outage": ([route(failing=[OUTAGE])], ["600-670 errors"]),
-    "a fast outage is not the usual latency": ([route(failing=[(100, 900, 1)], slow=[(100, 900, 0.01)])], ["100-900 errors"]),
+    "a fast outage is not the usual latency": (
+        [route(failing=[(100, 900, 1)], slow=[(100, 900, 0.01)])], ["100-900 errors"]
+    ),
     "slowness after it": ([route(failing=[OUTAGE], slow=[(900, 1200, 10)])], ["600-670 errors", "900- latency"]),
-    "slowness during it": ([route(failing=[(600, 900, 0.3)], slow=[(700, 1000, 10)])], ["600-900 errors", "700-1000 latency"]),
+    "slowness during it": (
+        [route(failing=[(600, 900, 0.3)], slow=[(700, 1000, 10)])], ["600-900 errors", "700-1000 latency"]
+    ),
     "both together": ([route(failing=[OUTAGE], slow=[(600, 670, 10)])], ["600-670 errors+latency"]),
     "a further rise": ([route(slow=[(600, 1200, 5), (800, 900, 6)])], ["600- latency", "800-900 latency"]),
     "most of the time": ([route(slow=[(120, 1200, 5)])], ["120- latency"]),
@@ -62,7 +66,9 @@ CASES = {
     "a fault that skips work": ([route(ms=500, slow=[(600, 900, 0.1)])], []),
     "another mix of routes": ([route(), route("/report", ms=3000, silent=[(0, 900)])], []),
     "statuses 4xx": ([route(refused=[OUTAGE])], ["600-670 refusals"]),
-    "a rare route shows it late": ([route(failing=[(605, 800, 1)]), route("/rare", every=10, failing=[(605, 800, 1)])], ["605-800 errors"]),
+    "a rare route shows it late": (
+        [route(failing=[(605, 800, 1)]), route("/rare", every=10, failing=[(605, 800, 1)])], ["605-800 errors"]
+    ),
     "a fault behind an outage": (
         [route(name, failing=[OUTAGE]) for name in "abc"] + [route("d", failing=[(600, 900, 1)])],
         ["600-670 errors", "670-900 errors"],

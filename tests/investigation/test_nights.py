@@ -12,7 +12,8 @@ pytestmark = pytest.mark.slow
 START = END - 900
 DATABASE = "PostgreSQL `shop` at 10.1.2.3:5433"
 TAGS = {"db.system.name": "postgresql", "db.namespace": "shop", "server.address": "10.1.2.3", "server.port": 5433}
-WIDE = "SELECT " + ", ".join(f'"item"."field_{letter}"' for letter in "abcdefghijklmnop") + ' FROM "item" JOIN "price"'
+COLUMNS = ", ".join(f'"item"."field_{letter}"' for letter in "abcdefghijklmnop")
+WIDE = f'SELECT {COLUMNS} FROM "item" JOIN "price"'  # noqa: S608 - the text of a span
 
 
 def query(text="SELECT name FROM customer", ms=4, **fields):

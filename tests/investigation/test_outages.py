@@ -76,7 +76,9 @@ CASES = {
     "another database is not this one": (
         fail_query(REFUSED, address="", name="archive"), "The calls of seats to PostgreSQL `archive` fail"
     ),
-    "a wrong address is the caller's": (fail_query(REFUSED, address="old:5432"), "The calls of seats to PostgreSQL `office` at old fail"),
+    "a wrong address is the caller's": (
+        fail_query(REFUSED, address="old:5432"), "The calls of seats to PostgreSQL `office` at old fail"
+    ),
     "a panic leaves no status": (book(seats(), status=None, seen={"status_code": 500}), "Errors in booking"),
     "users hang up": (sometimes(HANG_UP), "unchanged"),
     "during a query": (

@@ -78,14 +78,22 @@ CASES = {
         web(bank(call("bank", "b", LEDGER, ms=300)) | {"ms": 300}),
         "Calls wait on their way to bank",
     ),
-    "multiplied calls": (web(bank(query())), web(bank(*[query()] * 8)), "N+1 in bank, which runs one query 8 times a request: SELECT x"),
+    "multiplied calls": (
+        web(bank(query())),
+        web(bank(*[query()] * 8)),
+        "N+1 in bank, which runs one query 8 times a request: SELECT x",
+    ),
     "early return": (web(bank(query()), LEDGER), web(bank()), "bank no longer makes a call: SELECT x on postgresql"),
     "missing log line": (
         web(bank(logs=[("info", "start"), ("info", "paid 17")])),
         web(bank(logs=[("info", "start")])),
         "bank no longer logs a line: paid",
     ),
-    "error without a level": (HEALTHY, web(bank(logs=[("", "12:00:01 ERROR no rate")])), "bank logs errors: ERROR no rate"),
+    "error without a level": (
+        HEALTHY,
+        web(bank(logs=[("", "12:00:01 ERROR no rate")])),
+        "bank logs errors: ERROR no rate",
+    ),
     "empty result": (
         web(bank(logs=[("info", "found", ("rows", 3))])),
         web(bank(logs=[("info", "found", ("rows", 0))]), **GAVE_UP),

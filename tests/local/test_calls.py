@@ -146,6 +146,7 @@ def test_the_sample_has_places_tenants_and_stores(store):
 
 
 def test_statements_lose_their_literals():
+    columns = ", ".join(['"t"."name"'] * 30)
     for system, statement, expected in [
         (
             "postgresql",
@@ -159,7 +160,11 @@ def test_statements_lose_their_literals():
         ),
         ("mysql", 'SELECT a FROM t WHERE b = "ann" AND c = 0xFF', "SELECT a FROM t WHERE b = ? AND c = ?"),
         ("mongodb", '{"find": "users", "age": 31}', '{"find": ?, "age": ?}'),
-        ("postgresql", "SELECT " + "a" * 300, "SELECT " + "a" * 193),
+        ("postgresql", "SELECT " + "a" * 400, "SELECT " + "a" * 293),
+        ("postgresql", "SELECT a, b, c, d, e FROM t", "SELECT a, b, c, d, e FROM t"),
+        ("postgresql", f'SELECT {columns} FROM "t" JOIN u', 'SELECT "t"."name", … FROM "t" JOIN u'),  # noqa: S608
+        ("postgresql", f"INSERT INTO t ({columns}) VALUES (1)", 'INSERT INTO t ("t"."name", …) VALUES (?)'),  # noqa: S608
+        ("postgresql", "SELECT a FROM t" + " JOIN u ON (u.name = t.name)" * 9, "SELECT a FROM t" + " JOIN u" * 9),
     ]:
         sql = f"SELECT {STATEMENT} FROM (SELECT ? AS system, ? AS statement)"  # noqa: S608 - a constant
         assert duckdb.execute(sql, [system, statement]).fetchall() == [(expected,)]

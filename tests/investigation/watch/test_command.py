@@ -78,11 +78,11 @@ def test_it_prints_the_incidents_of_its_project_once(backend, tmp_path, monkeypa
 def test_sigterm_ends_a_poll_of_an_api_that_hangs(tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         silent.settimeout(DEADLINE_S)
+        host = f"http://127.0.0.1:{silent.getsockname()[1]}"
         # The local source would wait for two minutes.
-        with watching(tmp_path, "--source", "local", DD_HOST=f"http://127.0.0.1:{silent.getsockname()[1]}") as process:
-            with silent.accept()[0]:
-                process.terminate()
-                assert process.wait(DEADLINE_S) == 0
+        with watching(tmp_path, "--source", "local", DD_HOST=host) as process, silent.accept()[0]:
+            process.terminate()
+            assert process.wait(DEADLINE_S) == 0
     assert "Traceback" not in (tmp_path / "err").read_text()
 
 
