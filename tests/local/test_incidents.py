@@ -6,7 +6,7 @@ import pytest
 
 from sightline_investigation.model import Gap, Question
 from sightline_investigation.spans import comparison
-from sightline_local.reads.investigation import compare_stored
+from sightline_local.reads.investigation import read_stored
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.kit import NOW, add_span, running
 from tests.local.test_reads import MS, chain, write
@@ -108,5 +108,5 @@ def test_spans_that_arrive_during_an_analysis_are_left_to_the_next(store, monkey
 
     monkeypatch.setattr(comparison, "load_logs", store_span_and_load_logs)
     for is_traced in (False, True):
-        with compare_stored(store, Question(start=(NOW - 60) * 1000, end=NOW * 1000)) as compared:
+        with read_stored(store, Question(start=(NOW - 60) * 1000, end=NOW * 1000)) as compared:
             assert (Gap("traces", "none found") not in compared.missing) is is_traced

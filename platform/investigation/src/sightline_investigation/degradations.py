@@ -54,7 +54,7 @@ class Grid(NamedTuple):
     start: int
     step: int
 
-    def time_at(self, index: int) -> int:
+    def time_at(self, index: int | np.integer) -> int:
         """Return the start of an interval."""
         return self.start + int(index) * self.step
 
@@ -109,7 +109,7 @@ def _find_failures(rows: Sequence[Activity], services: Sequence[Activity], grid:
         return
     divided = segment_shares(np.array([c.amounts for c in courses]), np.array([c.counts for c in courses]))
     for course, segments in zip(courses, divided, strict=True):
-        levels = [segment.level for segment in segments if segment.count >= _MIN_USUAL_REQUESTS]
+        levels = [segment.level for segment in segments if segment.size >= _MIN_USUAL_REQUESTS]
         if levels:
             yield from _cut(course, segments, course.find_limit(min(levels)), grid)
 
@@ -208,7 +208,7 @@ def _find_silence(services: Sequence[Activity], grid: Grid) -> Iterator[Degradat
                 active += end - start
                 continue
             is_steady = active >= max(_MIN_USUAL_MS, (start - grid.start) / 2)
-            if is_steady and end - start >= _MIN_SILENCE_MS and segment.count >= _MIN_MISSED:
+            if is_steady and end - start >= _MIN_SILENCE_MS and segment.size >= _MIN_MISSED:
                 yield Degradation(service.service, "", "silence", start, start, end, segment.stop < size)
 
 

@@ -20,11 +20,11 @@ _RATES = np.array([0.05, 1])
 
 
 class Segment(NamedTuple):
-    """The intervals from `first` to before `stop`, with the sum of their counts, and their amount for each count."""
+    """The intervals from `first` to before `stop`, whose counts add up to `size`. `level` is the amount for each."""
 
     first: int
     stop: int
-    count: float
+    size: float
     level: float
 
 
