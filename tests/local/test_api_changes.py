@@ -96,7 +96,7 @@ def test_the_api_gives_the_changes_of_an_environment_and_those_without_one(backe
 
 
 @pytest.mark.usefixtures("posted")
-def test_a_local_question_gets_the_same_changes_within_its_range(backend, monkeypatch):
+def test_a_local_question_gets_the_same_changes_until_now_since_a_later_one_may_undo_its_trigger(backend, monkeypatch):
     def stop(_store, question):
         raise LookupError(question.reported_changes)
 
@@ -106,8 +106,8 @@ def test_a_local_question_gets_the_same_changes_within_its_range(backend, monkey
         return stopped.value.args[0]
 
     monkeypatch.setattr(alert_groups, "read_stored", stop)
-    assert [change for change in ask(Question(end=(AT + 60) * 1000)) if change.env != "qa"] == EXPECTED
-    assert ask(Question(end=(AT - 60) * 1000)) == ()
+    for end in (AT - 60, AT + 60):
+        assert [change for change in ask(Question(end=end * 1000)) if change.env != "qa"] == EXPECTED
 
 
 @table(

@@ -6,6 +6,7 @@ import pytest
 
 from sightline_investigation.model import Gap, Question
 from sightline_investigation.spans import comparison
+from sightline_investigation.spans.analysis import compare
 from sightline_local.reads.investigation import read_stored
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.kit import NOW, add_span, running
@@ -108,5 +109,6 @@ def test_spans_that_arrive_during_an_analysis_are_left_to_the_next(store, monkey
 
     monkeypatch.setattr(comparison, "load_logs", store_span_and_load_logs)
     for is_traced in (False, True):
-        with read_stored(store, Question(start=(NOW - 60) * 1000, end=NOW * 1000)) as compared:
+        question = Question(start=(NOW - 60) * 1000, end=NOW * 1000)
+        with read_stored(store, question) as past, compare(past, question, live=True) as compared:
             assert (Gap("traces", "none found") not in compared.missing) is is_traced
