@@ -5,7 +5,6 @@ import json
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -14,6 +13,9 @@ from score import Sent, print_score
 
 sys.path.insert(0, str(Path(__file__).parents[2]))
 from sightline_datadog.transport_protocol import Answer, Transport
+from sightline_investigation.watch import incidents
+from sightline_investigation.watch.messages import describe_incident
+from sightline_investigation.watch.model import Incident, Message
 from sightline_investigation.watch.watcher import connect
 from sightline_local.reads import investigation
 from tests.local.kit import Clock, running
@@ -53,8 +55,14 @@ def hide_future(now: float) -> Any:
     return mock.patch.object(investigation, "_VIEWS", investigation._VIEWS.replace("FROM spans;", arrived))  # noqa: SLF001
 
 
-def replay(folder: Path, truth: dict[str, Any], source: str) -> Iterator[Sent]:
-    """Yield the messages that open or change an incident."""
+def replay(folder: Path, truth: dict[str, Any], source: str) -> list[Sent]:
+    """Return the messages that open or change an incident."""
+    sent = []
+
+    def describe(incident: Incident, *arguments: Any) -> Message:
+        sent.append(Sent(describe_incident(incident, *arguments), incident.report.window))
+        return sent[-1].message
+
     clock = Clock(truth["start"])
     alerts = json.loads((folder / "alerts.json").read_text())
     with tempfile.TemporaryDirectory() as temporary:
@@ -66,12 +74,9 @@ def replay(folder: Path, truth: dict[str, Any], source: str) -> Iterator[Sent]:
             watcher.transport.clock = clock
             for now in range(int(truth["start"]), int(truth["end"]), POLL_S[source]):
                 clock.now = now
-                with hide_future(now):
-                    messages = watcher.poll(now * 1000)
-                reports = {incident.id: incident.report for incident in watcher.tracker.state.incidents}
-                for message in messages:
-                    if message.kind in {"opened", "changed"}:
-                        yield Sent(message, reports[message.incident].window)
+                with hide_future(now), mock.patch.object(incidents, "describe_incident", describe):
+                    watcher.poll(now * 1000)
+    return sent
 
 
 def main() -> None:
@@ -85,7 +90,7 @@ def main() -> None:
         parser.error("the recording has problems, so it does not count: see truth.json")
     for source in [options.source] if options.source else POLL_S:
         print(f"== {source}")
-        print_score(truth, list(replay(options.folder, truth, source)), verbose=options.verbose)
+        print_score(truth, replay(options.folder, truth, source), verbose=options.verbose)
 
 
 if __name__ == "__main__":

@@ -164,6 +164,12 @@ def test_statements_lose_their_literals():
         ("postgresql", "SELECT a, b, c, d, e FROM t", "SELECT a, b, c, d, e FROM t"),
         ("postgresql", f'SELECT {columns} FROM "t" JOIN u', 'SELECT "t"."name", … FROM "t" JOIN u'),  # noqa: S608
         ("postgresql", f"INSERT INTO t ({columns}) VALUES (1)", 'INSERT INTO t ("t"."name", …) VALUES (?)'),  # noqa: S608
+        ("postgresql", "SELECT " + "t . name, " * 20 + "u FROM t", "SELECT t.name, … FROM t"),
+        (
+            "postgresql",
+            "SELECT a, " + "lower(b), " * 30 + "EXISTS (SELECT c FROM u WHERE d) FROM t JOIN v WHERE e = 1",
+            "SELECT a, … FROM u … FROM t … JOIN v … WHERE e = ?",
+        ),
         ("postgresql", "SELECT a FROM t" + " JOIN u ON (u.name = t.name)" * 9, "SELECT a FROM t" + " JOIN u" * 9),
     ]:
         sql = f"SELECT {STATEMENT} FROM (SELECT ? AS system, ? AS statement)"  # noqa: S608 - a constant

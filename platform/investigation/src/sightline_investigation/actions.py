@@ -34,7 +34,7 @@ _BY_ERROR = {
     CONNECTION_LIMIT: "Find out which clients hold the connections of {}, and close idle ones or raise the limit.",
 }
 _TITLES_BY_ERROR = {DISK_FULL: "The disk of {} is full", CONNECTION_LIMIT: "{} has reached its limit of connections"}
-_MAX_STATEMENT_LENGTH = 200
+_MAX_STATEMENT_LENGTH = 300
 _SLOW_CACHE = "Check the load and the slow commands of {}, and the network to it."
 _BY_SIGNAL: dict[Signal, str] = {
     "no_answer": "Check whether {} is running and can be reached.",
@@ -188,6 +188,8 @@ def _choose_for_service(cause: Cause) -> str:
         return f"Take {instance} out of service; {name} has other instances that are healthy."
     if signal == "no_answer" and re.search(TIMED_OUT, _get_error(cause)):
         return f"Check whether {name} is running, or is stuck, overloaded or cut off: calls to it time out."
+    if signal == "traffic" and cause.changes[0].after < (cause.changes[0].before or 0):
+        return f"Check whether {name} is running, and whether requests reach it."
     if cause.statement:
         return f"Make {name} read the rows of that query at once, or find out why it needs so many more."
     default = "Read the example trace and the logs of {}."

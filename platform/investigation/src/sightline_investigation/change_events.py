@@ -52,10 +52,12 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
 def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[ChangeEvent]:
     """Return the changes that can have set off the fault of a window. An earlier fault's trigger and repair cannot."""
     suspects = [change for change in changes if change.at < periods.window.end + REPORT_DELAY_MS]
-    if not periods.left_out:
+    if periods.episodes:
+        earliest = min(periods.window.start, *(episode.earliest for episode in periods.episodes))
+    elif periods.left_out:
+        earliest = periods.left_out[-1].end
+    else:
         return suspects
-    # A fault began after the last healthy time, unless that is because it began before the window.
-    earliest = min([periods.left_out[-1].end, *(episode.earliest for episode in periods.episodes)])
     return [
         change
         for change in suspects

@@ -28,6 +28,9 @@ _MIN_HEALTHY = 1 / 3
 _LATENCY_FLOOR_MS = 25
 """Added to each request, so that a rise from 5 to 15 ms is none."""
 _SLOW_FACTOR = 2.2
+_MAX_USUAL = 1.3  # times the usual latency
+_CHANCE = 0.005
+_MAX_BAD_SHARE = 0.9  # a few requests may always have been lucky
 _OBSERVATION_MS = 2000
 """Requests that are closer together wait for the same things, and count as one observation."""
 _MAX_OBSERVATIONS = 6  # of one interval, however long it is
@@ -169,29 +172,48 @@ def _cut(course: _Course, segments: Sequence[Segment], limit: float, grid: Grid)
         else:
             stretches.append([segment])
     for stretch in stretches:
-        if degradation := _describe(course, stretch[0].first, stretch[-1].stop, limit, grid):
-            yield degradation
+        yield from _describe(course, stretch[0].first, stretch[-1].stop, limit, grid)
         settled = next((row for row in stretch if (row.stop - stretch[0].first) * grid.step >= MIN_PAUSE_MS), None)
         if settled:
             later = [segment for segment in stretch if segment.first > settled.first]
             yield from _cut(course, later, course.find_limit(settled.level), grid)
 
 
-def _describe(course: _Course, first: int, stop: int, limit: float, grid: Grid) -> Degradation | None:
-    """Return a stretch from its first bad interval to its last; None if it is too small to be more than noise."""
+def _describe(course: _Course, first: int, stop: int, limit: float, grid: Grid) -> Iterator[Degradation]:
+    """Yield the parts of a stretch between its pauses, from bad interval to bad interval. The smallest are noise."""
     bad = first + np.flatnonzero((course.amounts > limit * course.counts)[first:stop])
     counted = course.counts if course.kind == "latency" else course.amounts
-    count = counted[bad].sum()
-    if count < _MIN_REQUESTS:
-        return None
-    start = grid.time_at(bad[0])
-    end = grid.time_at(bad[-1] + 1)
-    if end - start < _MIN_LENGTH_MS and (course.kind != "errors" or count < _MANY_FAILURES):
-        return None
-    used = np.flatnonzero(course.counts)
-    earliest = grid.time_at(used[used < bad[0]].max(initial=-1) + 1)
-    has_ended = bool(used[-1] >= stop and grid.time_at(used[-1] + 1) - end >= MIN_PAUSE_MS)
-    return Degradation(course.activity.service, course.activity.route, course.kind, earliest, start, end, has_ended)
+    served = np.r_[0, course.counts.cumsum()]
+    share = min(counted[bad].sum() / (served[bad[-1] + 1] - served[bad[0]]), _MAX_BAD_SHARE)
+    # So many healthy requests in a row are no chance.
+    enough = math.log(_CHANCE) / math.log1p(-share)
+
+    def is_pause(after: int, before: int) -> bool:
+        used = np.flatnonzero(course.counts[after + 1 : before])
+        return bool(served[before] - served[after + 1] >= enough and (used[-1] + 1) * grid.step >= MIN_PAUSE_MS)
+
+    pauses = [number for number in range(1, len(bad)) if is_pause(bad[number - 1], bad[number])]
+    for part in np.split(bad, pauses):
+        count = counted[part].sum()
+        start = grid.time_at(part[0])
+        end = grid.time_at(part[-1] + 1)
+        is_brief = end - start < _MIN_LENGTH_MS and (course.kind != "errors" or count < _MANY_FAILURES)
+        if count >= _MIN_REQUESTS and not is_brief:
+            rise = _find_first_rise(course, part[0], limit)
+            earliest = grid.start + round(
+                float(np.interp(served[rise] - enough, served, range(len(served)))) * grid.step
+            )
+            has_ended = is_pause(part[-1], len(course.counts))
+            activity = course.activity
+            yield Degradation(activity.service, activity.route, course.kind, earliest, start, end, has_ended)
+
+
+def _find_first_rise(course: _Course, first: int, limit: float) -> int:
+    """Return the interval from which latency has climbed towards a limit, as that of a queue or a leak does."""
+    if course.kind != "latency":
+        return first
+    usual = (course.amounts <= _MAX_USUAL * limit / _SLOW_FACTOR * course.counts) & (course.counts > 0)
+    return int(np.flatnonzero(usual[:first]).max(initial=-1)) + 1
 
 
 def _find_silence(services: Sequence[Activity], grid: Grid) -> Iterator[Degradation]:
@@ -209,7 +231,8 @@ def _find_silence(services: Sequence[Activity], grid: Grid) -> Iterator[Degradat
                 continue
             is_steady = active >= max(_MIN_USUAL_MS, (start - grid.start) / 2)
             if is_steady and end - start >= _MIN_SILENCE_MS and segment.size >= _MIN_MISSED:
-                yield Degradation(service.service, "", "silence", start, start, end, segment.stop < size)
+                earliest = grid.time_at(np.flatnonzero(service.hits[: segment.first]).max(initial=0))
+                yield Degradation(service.service, "", "silence", earliest, start, end, segment.stop < size)
 
 
 def _measure_usual_rate(hits: Values, grid: Grid) -> float:

@@ -28,7 +28,7 @@ def find_episodes(routes: Sequence[Activity], grid: Grid) -> tuple[Episode, ...]
 
 def _began_with(degradation: Degradation, group: Sequence[Degradation], tolerance: int) -> bool:
     """A rare route shows a fault only with its next request."""
-    is_during = degradation.start <= max(row.end for row in group) + tolerance
+    is_during = degradation.start < max(row.end for row in group)
     return is_during and degradation.earliest <= group[0].start + tolerance
 
 
@@ -53,5 +53,5 @@ def _build_episode(group: Sequence[Degradation], tolerance: int) -> Episode:
     end = max(row.end for row in group)
     has_ended = any(row.has_ended and row.end >= end - tolerance for row in group)
     has_ended &= not any(row.kind == "silence" and not row.has_ended for row in group)
-    earliest = max(row.earliest for row in group if row.start == start)
+    earliest = min(max(row.earliest for row in group if row.start <= start + tolerance / 2), start)
     return Episode(earliest, start, end, has_ended, tuple(group))

@@ -25,6 +25,12 @@ CONNECTION_LIMIT = (
     "|max_(user_connections|client_conn)|connection limit"
 )
 """The server's limit. A client's pool has other words."""
+UNFIT = "|".join(
+    (DISK_FULL, CONNECTION_LIMIT.removeprefix("(?i)"), "read.?only|maxmemory|out of memory|shutting down|starting up")
+)
+"""A store says that it cannot serve, whoever asks."""
+ONLY_STATUS = r"(?i)(\W|\d|http|error|exception|status|code|internal|server)*"
+"""The whole of an error that says no more than a status."""
 LOCKED = "(?i)\\b(dead)?lock(s|ed)?\\b|\\b(dead)?lock_?(not|timeout|wait|detected)"
 
 

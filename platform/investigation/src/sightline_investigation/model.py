@@ -52,7 +52,7 @@ class Degradation:
 
     Attributes:
         route: empty for the whole service.
-        earliest: the end of the last interval before `start` that had requests.
+        earliest: when it can have begun: a few healthy requests do not show that all was well.
         end: that of its last bad interval.
         has_ended: healthy requests have followed.
     """

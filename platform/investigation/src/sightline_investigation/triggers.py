@@ -141,6 +141,8 @@ def _get_margins(change: ChangeEvent) -> tuple[int, int]:
         return _SEEN_MARGINS_MS
     if change.kind == "kubernetes":  # the cluster itself has noted the time
         return _SEEN_MARGINS_MS[0], _REPORTED_MARGINS_MS[1]
+    if change.kind == "release" and change.ended_at > change.at:  # the pipeline has given the start
+        return _SEEN_MARGINS_MS[0], _RELEASE_MARGINS_MS[1]
     if change.kind == "release":
         return _RELEASE_MARGINS_MS
     return _REPORTED_MARGINS_MS

@@ -26,6 +26,7 @@ _NEARLY_ALL = 0.8  # leaves room for the noise of the other requests
 _MIN_BUSY = 0.5  # of the time of one connection or worker: with less, nothing queues for them
 _STALLED = 3  # a call that takes this many times as long fills pools and workers that were sized for its usual time
 _MIN_HELD = 0.1  # a queue for a pool or workers is rarely more than ten times the time for which they are held
+_MAX_REMAINING = 0.6  # of the calls for each request: the mix of requests varies by less
 _MIN_LOAD = 0.25  # of a callee's calls: fewer additional ones do not overload it
 
 
@@ -263,7 +264,26 @@ class Divider:
         found = found or self._blame_silence(service, measure, rest, is_in_calls=is_in_calls)
         if not found and measure == "latency":
             found = self._blame_library(service, rest) or self._explain_wait(service, rest)
-        return found or scale([self.blame(service, measure)], certain=not is_in_calls and not self._is_flooded(service))
+        elif not found:
+            found = self._blame_lost_store(service)
+        own = self.blame(service, measure)
+        if is_in_calls:
+            outcome = "fail" if measure == "errors" else "are slow"
+            own = replace(own, title=f"The calls of {service} to a host without a name {outcome}")
+        return found or scale([own], certain=not is_in_calls and not self._is_flooded(service))
+
+    def _blame_lost_store(self, service: str) -> list[Part]:
+        """Return the store that a service hardly reaches, and whose calls fail. Few drivers trace connecting."""
+        for call in self.list_calls(service):
+            used = self._count_calls(call)
+            if call.peer.kind not in {"database", "cache"} or used.after > _MAX_REMAINING * used.before:
+                continue
+            for client in self.list_clients(call.peer.name):
+                if self.compare(client.series, "errors").strength >= 1:
+                    return [
+                        replace(self._blame_call(client, "errors", call.peer.name), kind=call.peer.kind, certain=False)
+                    ]
+        return []
 
     def _follow_timeouts(self, service: str, failures: float) -> list[Part]:
         """Return where the time went, if a service gives up on slow callees: `orders` fails as `cart` takes 10 s."""

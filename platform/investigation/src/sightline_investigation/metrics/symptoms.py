@@ -137,7 +137,7 @@ def divide_symptom(
             parts = [part for part in parts if part.change.score >= min_strength and part.change.service != service]
             if sum(part.fraction for part in parts) < MIN_EXPLAINED:
                 continue
-        found[service] = _name(question, subject, rise), excess, parts
+        found[service] = _name(question, subject, _widen(divider, subject, rise)), excess, parts
     if not found:
         return None
     total = sum(excess for _, excess, _ in found.values())
@@ -145,6 +145,12 @@ def divide_symptom(
     # The impact is that of the service nearest to users.
     outermost = [name for name in found if found.keys().isdisjoint(divider.metrics.list_callers(name))]
     return found[max(outermost or found, key=lambda name: found[name][1])][0], parts
+
+
+def _widen(divider: Divider, watched: Watched, rise: Rise) -> Rise:
+    """Return the rise of all watched requests instead of one resource's, unless the others hide it."""
+    shift = divider.compare(watched.series, watched.counted)
+    return replace(rise, shift=shift, series=watched.series) if shift.after > shift.before else rise
 
 
 def _estimate_time(question: Question, watched: Watched, rise: Rise) -> float:

@@ -22,10 +22,11 @@ _ACTIVITY = f"""
 WITH slots AS MATERIALIZED (
     SELECT service, resource, (start_ns - $start) // $step AS slot, count(*) AS hits, count_if(error) AS errors,
         count(*) FILTER (status_code BETWEEN 400 AND 499 AND NOT error) AS refusals,
-        sum(greatest(duration_ns, 0)) / {MS} AS ms
-    -- ddtrace makes the span of a database the entry of a service such as `postgres`.
-    FROM input_spans WHERE entry AND (kind NOT IN ('client', 'producer') OR list_contains($services, service))
-        AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL),
+        sum(greatest(duration_ns, 0)) / {MS} AS ms, kind IN ('client', 'producer') AS is_call
+    FROM input_spans WHERE entry AND {IN_ENV} AND start_ns >= $start AND start_ns < $end
+    GROUP BY service, resource, slot, is_call
+    -- A worker's polls are no requests. But ddtrace makes a database's calls the requests of a service of its own.
+    QUALIFY is_call IS NOT true OR list_contains($services, service) AND bool_and(is_call) OVER (PARTITION BY service)),
 services AS (
     SELECT service FROM slots GROUP BY service
     ORDER BY list_contains($services, service) DESC, sum(hits) DESC, service LIMIT {MAX_SERVICES}),

@@ -321,7 +321,9 @@ def _list_subjects(comparison: Comparison, question: Question, ranking: Ranking,
     if causes or question.services:
         entries = [cause.path[0] for cause in causes if cause.path[0] not in comparison.attribution.kinds]
         suffering = [symptom.service for symptom in ranking.symptoms]
-        return list(dict.fromkeys([*suffering, *question.services[:1], *entries, *question.services]))
+        silent = [cause.service for cause in causes[:1] if cause.changes[0].unit == "per_second" and not cause.share]
+        silent = [name for name in silent if (name, False) in comparison.totals]
+        return list(dict.fromkeys([*suffering, *question.services[:1], *silent, *entries, *question.services]))
     rows = comparison.sample.rows(
         "SELECT service FROM requests GROUP BY ALL HAVING avg((parent IS NULL)::INT) > 0.5 "
         "ORDER BY round(sum(weight)) DESC, service"

@@ -50,22 +50,28 @@ _WITHOUT_VALUES = rf"""trim(regexp_replace(regexp_replace(regexp_replace(
     CASE WHEN system IN {_CACHES} THEN regexp_replace(trim(statement), '(?s)\s.*', ' ?')
         WHEN system IN ('mysql', 'mariadb') THEN replace(statement, '"', '''') ELSE statement END,
     '(?is){_LITERAL}', '\1\2?', 'g'), '(?s)(/\*.*?\*/|\s)+', ' ', 'g'), '\?(, ?\?)+', '?', 'g'))"""
-_COLUMN = r"[\w.\x22`\[\]%$?]+( \. [\w\x22`]+)?( AS [\w\x22`]+)?"
-_SHORTENINGS = {
+_COLUMN = r"[\w.\x22`\[\]%$?]+( AS [\w\x22`]+)?"
+_TABLE = r"(?i)\b(?:FROM|JOIN|INTO|UPDATE) [\w.\x22`\[\]]+"
+_SHORTENINGS = (
+    # Datadog's Agent puts spaces around the dots of quoted names.
+    r"regexp_replace(text, '(\w) ?\. (\w)', '\1.\2', 'g')",
     # The first of many columns stands for all.
-    rf"(?i)((?:SELECT|DISTINCT|BY|RETURNING|,) |\( ?)({_COLUMN})( ?, ?{_COLUMN}){{3,}}": r"\1\2, …",
-    r"(?i) ON \([^()]*\)": "",
-    r"[\x22`]\w+[\x22`]\.([\x22`]\w+[\x22`] (=|<|>|IN|IS|ASC|DESC))": r"\1",
-}
-"""What an ORM's statement can lose, as long as it is too long. Its tables stay."""
+    rf"""regexp_replace(text, '(?i)((?:SELECT|DISTINCT|BY|RETURNING|,) |\( ?)({_COLUMN})( ?, ?{_COLUMN}){{3,}}',
+        '\1\2, …', 'g')""",
+    r"regexp_replace(text, '(?i) ON \([^()]*\)', '', 'g')",
+)
+"""What an ORM's statement can lose, as long as it is too long."""
+_OUTLINE = rf"""if(length(text) <= {_MAX_STATEMENT_LENGTH} OR NOT regexp_matches(text, '{_TABLE}'), text,
+    concat_ws(' … ', regexp_extract(text, '^\S+( \S+)?'), array_to_string(regexp_extract_all(text, '{_TABLE}'), ' … '),
+        nullif(regexp_extract(text, '(?i)^.*\b(WHERE .*)', 1), '')))"""
+"""The beginning of a statement, all its tables, and its last condition."""
 
 
 def _shorten(statement: str) -> str:
     """Return SQL that shortens a statement step by step. A list of one lets a lambda name each step's text."""
     steps = f"[{statement}]"
-    for pattern, replacement in _SHORTENINGS.items():
-        shortened = f"regexp_replace(text, '{pattern}', '{replacement}', 'g')"
-        steps = f"list_transform({steps}, lambda text: if(length(text) > {_LONG_STATEMENT}, {shortened}, text))"
+    for step in (*_SHORTENINGS, _OUTLINE):
+        steps = f"list_transform({steps}, lambda text: if(length(text) > {_LONG_STATEMENT}, {step}, text))"
     return f"left({steps}[1], {_MAX_STATEMENT_LENGTH})"
 
 

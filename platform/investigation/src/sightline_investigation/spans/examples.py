@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_investigation.actions import INSTANCE
-from sightline_investigation.error_texts import VALUES
+from sightline_investigation.error_texts import ONLY_STATUS, VALUES
 from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.duckdb_tables import MS, Database
@@ -28,11 +28,11 @@ _TIE_DIGITS = 1  # differences that round alike are within chance, so `_PREFERRE
 _MAX_VALUE_LENGTH = 253  # longer values are statements or payloads rather than names
 _TRACE_ID = "printf('%016x%016x', coalesce(trace_hi, 0), trace_lo)"
 _IDS = "(SELECT unnest(from_json($ids, '[\"INTEGER\"]')))"
-_MOST_FREQUENT_ERROR = rf"""
+_MOST_FREQUENT_ERROR = f"""
 WITH errors AS (
     SELECT id, request, entry, during, service, regexp_replace(message, '{VALUES}', '', 'g') AS text FROM spans
     -- A status alone says less than any other error.
-    WHERE error AND NOT regexp_full_match(message, '(?i)(\W|\d|http|error|exception|status|code|internal|server)*'))
+    WHERE error AND NOT regexp_full_match(message, '{ONLY_STATUS}'))
 SELECT min(id) FROM errors
 WHERE during AND (id IN {_IDS} OR id IN (SELECT request FROM spans WHERE id IN {_IDS})) GROUP BY service, text
 -- Of equally frequent ones, that of a call is nearer to the origin.

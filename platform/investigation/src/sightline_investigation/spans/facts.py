@@ -91,6 +91,10 @@ class Facts:
     def find_trigger(self, part: Part, *direct: str, around: Collection[str] = ()) -> ChangeEvent | None:
         """Return the change with which a part began to grow: see `triggers.choose_trigger`."""
         suspects = [change for change in self.changes if not self._is_cleared(part, change)]
+        if part in self.failures and self.failures[part].unfit:
+            # A store that says that it cannot serve is believed, unless that began just with a change of its client.
+            around = [*around, *(name for name in direct if name != part.callee)]
+            direct = tuple(name for name in direct if name == part.callee)
         return choose_trigger(suspects, self.onsets[part], direct, around) if suspects else None
 
     def is_convincing(self, part: Part, trigger: ChangeEvent) -> bool:

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from sightline_investigation.error_texts import TIMED_OUT
+from sightline_investigation.error_texts import TIMED_OUT, UNFIT
 from sightline_investigation.spans.completion import MIN_WAIT_MS
 from sightline_investigation.spans.duckdb_tables import MS, Database
 
@@ -15,7 +15,8 @@ _MIN_LONGER = 1 / 3
 _PROFILE = f"""
 WITH calls AS (FROM work WHERE service = $service AND callee = $callee),
 failed AS (
-    SELECT w.*, s.status_code, o.unanswered, (r.end_ns - r.start_ns) / {MS} AS request_ms,
+    SELECT w.*, s.status_code, regexp_matches(s.message, $unfit) AS unfit, o.unanswered,
+        (r.end_ns - r.start_ns) / {MS} AS request_ms,
         o.unanswered AND s.called IS NOT NULL AS outlasted,
         outlasted OR regexp_matches(s.message, '{TIMED_OUT}') AND s.status_code IS NULL AS gave_up,
         gave_up OR regexp_matches(s.message, '{TIMED_OUT}|cancel') OR s.status_code IN {_TIMEOUT_STATUSES} AS timed_out
@@ -28,7 +29,7 @@ SELECT list(trace) FILTER (timed_out OR extra_ms >= greatest(usual_cost_ms, {MIN
     avg(outlasted::INT) > 0.5,
     avg(coalesce(usual_calls = 0, false)::INT) > 0.5,
     avg(unanswered::INT) > 0.5, avg(coalesce(status_code >= 500, false)::INT) > 0.5,
-    count(*) / (SELECT count(*) FROM calls WHERE during)
+    count(*) / (SELECT count(*) FROM calls WHERE during), avg(unfit::INT) > 0.5
 FROM failed HAVING count(*) > 0
 """
 _MENTIONS = """
@@ -50,6 +51,7 @@ class Failures(NamedTuple):
         outlasted: the callee's span shows that it was still at work.
         new: the operation did not make such a call, or run such a statement, in the baseline.
         ratio: their share of all spans of the part.
+        unfit: their errors say that a store cannot serve anybody.
     """
 
     waiting: list[int] | None = None
@@ -61,11 +63,12 @@ class Failures(NamedTuple):
     unanswered: bool = False
     server_error: bool = False
     ratio: float = 0
+    unfit: bool = False
 
 
 def describe_failures(sample: Database, part: Part) -> Failures:
     """Return how the spans of a part failed."""
-    rows = sample.rows(_PROFILE, service=part.service, callee=part.callee)
+    rows = sample.rows(_PROFILE, service=part.service, callee=part.callee, unfit=UNFIT)
     return Failures(*rows[0]) if rows else Failures()
 
 

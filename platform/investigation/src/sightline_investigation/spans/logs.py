@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from sightline_core.log_status import ERROR_STATUSES
+from sightline_investigation.error_texts import ONLY_STATUS
 from sightline_investigation.model import Change
 from sightline_investigation.spans.behaviour_changes import name_step
 from sightline_investigation.spans.duckdb_tables import MS, Database
@@ -32,13 +33,16 @@ _SEVERITY = rf"""CASE WHEN level IN {ERROR_STATUSES} OR level = 'fatal' THEN 2 W
     WHEN regexp_matches(left(message, {_HEAD}),
         '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{{1,4}}(error|fatal)') THEN 2
     WHEN regexp_matches(left(message, {_HEAD}), '\bWARN(ING)?\b|(level|severity)\W{{1,4}}warn') THEN 1 ELSE 0 END"""
+_EXCEPTION = """nullif(left(concat_ws(': ', coalesce(attributes ->> '/exception.type', attributes ->> '/error.kind'),
+    coalesce(attributes ->> '/exception.message', attributes ->> '/error.message')), 500), '')"""
 _TRACED = "trace_lo IS NOT NULL AND span_id IS NOT NULL AND service IN (SELECT service FROM totals)"
 _SELECTED = f"if({_TRACED}, trace_lo IN (SELECT trace_lo FROM chosen), {select_period('at_ns')})"
 _COPY = f"""
 SELECT at_ns, service, level, left(message, {_MAX_LENGTH}) AS message, trace_lo, trace_hi, span_id, reference,
     {_TRACED} AS traced, {select_window("at_ns")} AS during, if({_TRACED}, 1, $untraced) AS weight,
     regexp_extract_all(attributes, '{_EMPTY_FIELD}', 1) AS empty_fields,
-    regexp_extract_all({_ORIGINAL_FIELDS}, '{_OUTCOME}') AS outcomes
+    regexp_extract_all({_ORIGINAL_FIELDS}, '{_OUTCOME}') AS outcomes,
+    CASE WHEN level IN {ERROR_STATUSES} THEN {_EXCEPTION} END AS exception
 FROM input_logs WHERE {_SELECTED}
     AND if({_TRACED}, hash(trace_lo) % $traced, hash(at_ns, message) % $untraced) = 0
 """
@@ -54,12 +58,17 @@ WITH patterns AS (
 SELECT l.* REPLACE (coalesce(s.during, l.during) AS during), severity, pattern, request, trace
 FROM lines l JOIN patterns USING (message, level) LEFT JOIN spans s USING (reference, trace_lo, span_id);
 
-DROP TABLE lines
+DROP TABLE lines;
+
+-- An exception in a middleware is logged, and its span only has the status.
+UPDATE spans SET message = logged.exception FROM (
+    SELECT request, arg_max(exception, at_ns) AS exception FROM logs WHERE exception IS NOT NULL GROUP BY ALL) logged
+WHERE logged.request = spans.id AND error AND regexp_full_match(message, '{ONLY_STATUS}')
 """
 
 
 def load_logs(source: Database, sample: Database) -> set[bool]:
-    """Fill the table `logs`. Return the values of `during` that have lines."""
+    """Fill the table `logs`, and complete the errors of spans. Return the values of `during` that have lines."""
     counts = dict(source.rows(f"SELECT {_TRACED}, count(*) FROM input_logs WHERE {_SELECTED} GROUP BY ALL"))
     traced, untraced = (counts.get(key, 0) // MAX_LINES + 1 for key in (True, False))
     source.copy(_COPY, sample, "lines", traced=traced, untraced=untraced)

@@ -120,6 +120,15 @@ FROM raw SEMI JOIN once ON kept = raw.rowid LEFT JOIN names USING (resource);
 
 DROP TABLE raw;
 
+-- Some tracers never end a span that an exception leaves, as Celery's does. Its failed call is the request's.
+UPDATE numbered SET parent_id = adopted.parent, entry = false FROM (
+    SELECT s.id, arg_max(r.span_id, r.start_ns) AS parent
+    FROM (FROM numbered WHERE error AND kind = 'client' AND parent_id <> 0) s
+    ANTI JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id
+    JOIN numbered r ON r.trace = s.trace AND r.service = s.service AND r.error AND r.kind IN ('server', 'consumer')
+        AND s.start_ns BETWEEN r.start_ns AND r.start_ns + r.duration_ns GROUP BY ALL
+) adopted WHERE adopted.id = numbered.id;
+
 CREATE TABLE outgoing AS
 WITH placed AS (
     SELECT s.*, p.service <> s.service AS entered, p.kind IN ('server', 'consumer') AS in_handler

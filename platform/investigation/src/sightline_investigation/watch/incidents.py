@@ -258,7 +258,9 @@ class Tracker:
         service = report.causes[0].service
         others = [other for other in self._list_recent(replace(alerts[0].alert, since=now)) if other is not incident]
         if any(is_same_fault(report, other.report) or _has_announced(other, report) for other in others):
-            incident.shared_cause = service  # that one's message has said it
+            # That one's message has said it. A later fault does not keep this one from having ended.
+            if not later:
+                incident.shared_cause = service
         elif later and (service == previous or _is_likely(report)):
             has_ended = report.causes[0].ended_at is not None
             self._announce(incident, report, now, f"Another fault has {'come and gone' if has_ended else 'begun'}.")

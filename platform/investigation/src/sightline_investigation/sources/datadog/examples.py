@@ -11,7 +11,7 @@ from urllib.parse import quote, urlencode
 from sightline_datadog.names import normalize_resource
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_investigation.actions import add_action
-from sightline_investigation.error_texts import CANCELLED, strip_values
+from sightline_investigation.error_texts import CANCELLED, UNFIT, strip_values
 from sightline_investigation.journeys.runs import SERVICE
 from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, FailedRun, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
@@ -81,6 +81,9 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     cause = replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
     if span and re.search(CANCELLED, span.error) and change.unit == "ratio" and change.after < _MAX_CANCELLED:
         api.report("cancelled calls", "trace metrics do not show whether their clients had left")
+        cause = replace(cause, confidence="possible")
+    if span and cause.kind == "service" and re.search(UNFIT, span.error):
+        api.report("stores", f"the error of {cause.service} is that of a store, which its trace metrics do not show")
         cause = replace(cause, confidence="possible")
     return add_action(cause)
 
