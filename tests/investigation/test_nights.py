@@ -207,3 +207,30 @@ def test_metrics_have_the_same_episodes():
         "The failures ended at 00:22:30 UTC. Version 2 of web was replaced by 1 at 00:22:30 UTC. "
         "Nothing is left to undo."
     )
+
+
+def test_a_logged_exception_stands_in_for_the_error_that_its_span_lacks_and_clears_a_harmless_flag():
+    refusal = 'connection to server at "10.1.2.3", port 5433 failed: FATAL: remaining connection slots are reserved'
+    broken = page(error="500", logs=[("error", "Internal Server Error", ("exception.message", refusal))])
+    flag = ChangeEvent("flag", at(770), "web", "new-footer", "on", "off")
+    report = night(lambda second: broken if second >= 800 else page(query())).ask("web", reported_changes=(flag,))
+    cause = report.causes[0]
+    assert (cause.service, cause.trace.error, cause.trigger) == ("10.1.2.3:5433", refusal, None)
+
+
+def test_a_failed_call_whose_parent_was_never_ended_belongs_to_its_request():
+    def request(second):
+        error = "read-only transaction" * (second >= 800)
+        return page(node("web", "send", 1, query(error=error), kind="internal", error=error), error=error)
+
+    telemetry = night(request)
+    spans = telemetry.tables["input_spans"]
+    spans[:] = [span for span in spans if span["resource"] != "send" or not span["error"]]
+    assert telemetry.ask("web").causes[0].title == f"Errors in {DATABASE}"
+
+
+def test_in_metrics_a_store_that_fails_a_few_calls_and_gets_no_more_is_the_cause():
+    metrics = system(serves("web", failing=90), calls("web", "db", hits=(500, 50), failing=20))
+    assert [(row.service, row.confidence) for row in analyse(metrics, Question(("web",))).causes] == [
+        ("db", "possible")
+    ]

@@ -66,7 +66,7 @@ def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[Chan
 
 
 def _is_repair(change: ChangeEvent, changes: Iterable[ChangeEvent], periods: Periods) -> bool:
-    """Return whether a change undid an earlier one, and an episode ended with it."""
+    """Return whether a change undid an earlier one, and a route recovered with it."""
     earlier = (other for other in changes if other.subject == change.subject and other.at < change.at)
     undoes = any(other.previous == change.value for other in earlier)
     return undoes and any(abs(end - change.at) <= _REPAIR_MS for end in periods.recoveries if end <= periods.window.end)

@@ -17,9 +17,11 @@ def find_episodes(routes: Sequence[Activity], grid: Grid) -> tuple[Episode, ...]
     """Return the episodes by their start. They overlap if a fault began during another."""
     tolerance = max(MIN_PAUSE_MS, grid.step)
     groups: list[list[Degradation]] = []
-    for degradation in sorted(find_degradations(routes, grid), key=lambda row: row.start):
-        if groups and _began_with(degradation, groups[-1], tolerance):
-            groups[-1].append(degradation)
+    # Those with a vague start come last, and join the nearest episode that fits.
+    ordered = sorted(find_degradations(routes, grid), key=lambda row: (row.start - row.earliest > tolerance, row.start))
+    for degradation in ordered:
+        if fitting := [group for group in groups if _began_with(degradation, group, tolerance)]:
+            max(fitting, key=lambda group: group[0].start).append(degradation)
         else:
             groups.append([degradation])
     episodes = (_build_episode(part, tolerance) for group in groups for part in _split_remainder(group, grid))
@@ -28,7 +30,7 @@ def find_episodes(routes: Sequence[Activity], grid: Grid) -> tuple[Episode, ...]
 
 def _began_with(degradation: Degradation, group: Sequence[Degradation], tolerance: int) -> bool:
     """A rare route shows a fault only with its next request."""
-    is_during = degradation.start < max(row.end for row in group)
+    is_during = group[0].start - tolerance <= degradation.start < max(row.end for row in group)
     return is_during and degradation.earliest <= group[0].start + tolerance
 
 

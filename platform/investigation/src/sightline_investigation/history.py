@@ -24,7 +24,7 @@ class Periods:
         onset: when the change began, if the analysis found that itself.
         episodes: those that the window is about.
         earlier: the causes of other episodes that still lasted when it began.
-        recoveries: when episodes ended.
+        recoveries: when routes were healthy again.
     """
 
     since: int
@@ -70,7 +70,7 @@ class History:
         if since is None:
             since = _go_back(window.start, left_out)
         left_out = [part for part in left_out if part.end > since]
-        recoveries = tuple(episode.end for episode in self.episodes if episode.has_ended)
+        recoveries = tuple({row.end for episode in self.episodes for row in episode.degradations if row.has_ended})
         return Periods(since, window, onset, tuple(left_out), tuple(own), recoveries=recoveries)
 
     def frame_episodes(self, question: Question, episodes: Sequence[Episode], until: int | None = None) -> Periods:

@@ -7,7 +7,7 @@ from functools import cache, lru_cache
 from typing import Any
 
 from sightline_investigation.actions import add_action
-from sightline_investigation.change_events import list_events, list_nearby
+from sightline_investigation.change_events import list_events, list_nearby, list_suspects
 from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates, span_baseline
 from sightline_investigation.history import History, Periods
 from sightline_investigation.model import (
@@ -288,7 +288,8 @@ def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | Non
 
 def _find_restart(comparison: Comparison, finding: Finding) -> ChangeEvent | None:
     """Return the replacement of a cause's instances with which its fault began."""
-    own = [restart for restart in comparison.restarts if restart.service == finding.change.service]
+    restarts = list_suspects(comparison.restarts, comparison.periods)
+    own = [restart for restart in restarts if restart.service == finding.change.service]
     if not own:
         return None
     return choose_trigger(own, locate_finding(comparison.sample, finding, comparison.periods.window), [own[0].service])

@@ -69,6 +69,8 @@ def _follow_answer(comparison: Comparison, origin: Origin) -> Origin:
     part = origin.finding.part
     if part is None or part.kind != "failure" or part.callee or origin.trigger:
         return origin
+    if origin.finding.change.service != part.service:  # its errors have named their source
+        return origin
     suspects = {
         name for item in comparison.evidence if item.finding == origin.finding for name in item.change.suffers_from
     }

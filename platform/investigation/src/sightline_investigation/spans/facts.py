@@ -93,8 +93,8 @@ class Facts:
         suspects = [change for change in self.changes if not self._is_cleared(part, change)]
         if part in self.failures and self.failures[part].unfit:
             # A store that says that it cannot serve is believed, unless that began just with a change of its client.
-            around = [*around, *(name for name in direct if name != part.callee)]
-            direct = tuple(name for name in direct if name == part.callee)
+            around = [part.service]
+            direct = tuple(name for name in direct if name != part.service)
         return choose_trigger(suspects, self.onsets[part], direct, around) if suspects else None
 
     def is_convincing(self, part: Part, trigger: ChangeEvent) -> bool:
