@@ -56,6 +56,7 @@ CASES = {
     "both together": ([route(failing=[OUTAGE], slow=[(600, 670, 10)])], ["600-670 errors+latency"]),
     "a further rise": ([route(slow=[(600, 1200, 5), (800, 900, 6)])], ["600- latency", "800-900 latency"]),
     "most of the time": ([route(slow=[(120, 1200, 5)])], ["120- latency"]),
+    "a dip below the limit is no end": ([route(slow=[(600, 1200, 3), (800, 900, 0.7)])], ["600- latency"]),
     "a short pause is no end": ([route(failing=[OUTAGE, (680, 750, 1)])], ["600-750 errors"]),
     "nor is a recovery of seconds": ([route(failing=[(600, 1190, 1)])], ["600- errors"]),
     "nor is seeing nothing": ([route(failing=[OUTAGE], silent=[(670, 1200)])], ["600- errors", "670- silence"]),

@@ -114,7 +114,7 @@ def _find_failures(rows: Sequence[Activity], services: Sequence[Activity], grid:
     for course, segments in zip(courses, divided, strict=True):
         levels = [segment.level for segment in segments if segment.size >= _MIN_USUAL_REQUESTS]
         if levels:
-            yield from _cut(course, segments, course.find_limit(min(levels)), grid)
+            yield from _cut(course, segments, min(levels), grid)
 
 
 def _find_slowness(routes: Sequence[Activity], grid: Grid) -> Iterator[Degradation]:
@@ -129,9 +129,9 @@ def _find_slowness(routes: Sequence[Activity], grid: Grid) -> Iterator[Degradati
             scaled = amounts * counts * _LATENCY_FLOOR_MS / np.maximum(expected, 1e-9)
             whole = _Course(replace(own[0][0].activity, route=""), "latency", scaled, counts, _limit_latency)
             (segments,) = segment_means(scaled[np.newaxis], counts[np.newaxis], grid.max_observations)
-            yield from _cut(whole, segments, _limit_latency(_LATENCY_FLOOR_MS), grid)
+            yield from _cut(whole, segments, _LATENCY_FLOOR_MS, grid)
         for course, segments, level in own:
-            yield from _cut(course, segments, _limit_latency(level), grid)
+            yield from _cut(course, segments, level, grid)
 
 
 def _measure_latency(route: Activity) -> _Course:
@@ -161,27 +161,33 @@ def _find_usual_latencies(courses: Sequence[_Course], grid: Grid) -> Iterator[tu
         yield course, segments, usual
 
 
-def _cut(course: _Course, segments: Sequence[Segment], limit: float, grid: Grid) -> Iterator[Degradation]:
-    """Yield the stretches above a limit, and within each those that are clearly worse than its beginning."""
+def _cut(course: _Course, segments: Sequence[Segment], usual: float, grid: Grid) -> Iterator[Degradation]:
+    """Yield the stretches that are clearly worse than a level, and within each those worse than its beginning."""
+    limit = course.find_limit(usual)
     stretches: list[list[Segment]] = []
     for segment in segments:
-        if segment.level <= limit:
+        if segment.level <= _find_recovered(course, usual):
             continue
         if stretches and (segment.first - stretches[-1][-1].stop) * grid.step < MIN_PAUSE_MS:
             stretches[-1].append(segment)
-        else:
+        elif segment.level > limit:
             stretches.append([segment])
     for stretch in stretches:
-        yield from _describe(course, stretch[0].first, stretch[-1].stop, limit, grid)
+        yield from _describe(course, stretch[0].first, stretch[-1].stop, usual, grid)
         settled = next((row for row in stretch if (row.stop - stretch[0].first) * grid.step >= MIN_PAUSE_MS), None)
         if settled:
             later = [segment for segment in stretch if segment.first > settled.first]
-            yield from _cut(course, later, course.find_limit(settled.level), grid)
+            yield from _cut(course, later, max(settled.level, limit), grid)
 
 
-def _describe(course: _Course, first: int, stop: int, limit: float, grid: Grid) -> Iterator[Degradation]:
+def _find_recovered(course: _Course, usual: float) -> float:
+    """Return the level below which a fault has ended. One that is near its limit would otherwise come and go."""
+    return (usual + course.find_limit(usual)) / 2
+
+
+def _describe(course: _Course, first: int, stop: int, usual: float, grid: Grid) -> Iterator[Degradation]:
     """Yield the parts of a stretch between its pauses, from bad interval to bad interval. The smallest are noise."""
-    bad = first + np.flatnonzero((course.amounts > limit * course.counts)[first:stop])
+    bad = first + np.flatnonzero((course.amounts > _find_recovered(course, usual) * course.counts)[first:stop])
     counted = course.counts if course.kind == "latency" else course.amounts
     served = np.r_[0, course.counts.cumsum()]
     share = min(counted[bad].sum() / (served[bad[-1] + 1] - served[bad[0]]), _MAX_BAD_SHARE)
@@ -199,7 +205,7 @@ def _describe(course: _Course, first: int, stop: int, limit: float, grid: Grid) 
         end = grid.time_at(part[-1] + 1)
         is_brief = end - start < _MIN_LENGTH_MS and (course.kind != "errors" or count < _MANY_FAILURES)
         if count >= _MIN_REQUESTS and not is_brief:
-            rise = _find_first_rise(course, part[0], limit)
+            rise = _find_first_rise(course, part[0], usual)
             earliest = grid.start + round(
                 float(np.interp(served[rise] - enough, served, range(len(served)))) * grid.step
             )
@@ -208,12 +214,12 @@ def _describe(course: _Course, first: int, stop: int, limit: float, grid: Grid) 
             yield Degradation(activity.service, activity.route, course.kind, earliest, start, end, has_ended)
 
 
-def _find_first_rise(course: _Course, first: int, limit: float) -> int:
-    """Return the interval from which latency has climbed towards a limit, as that of a queue or a leak does."""
+def _find_first_rise(course: _Course, first: int, usual: float) -> int:
+    """Return the interval from which latency has climbed, as that of a queue or a leak does."""
     if course.kind != "latency":
         return first
-    usual = (course.amounts <= _MAX_USUAL * limit / _SLOW_FACTOR * course.counts) & (course.counts > 0)
-    return int(np.flatnonzero(usual[:first]).max(initial=-1)) + 1
+    is_usual = (course.amounts <= _MAX_USUAL * usual * course.counts) & (course.counts > 0)
+    return int(np.flatnonzero(is_usual[:first]).max(initial=-1)) + 1
 
 
 def _find_silence(services: Sequence[Activity], grid: Grid) -> Iterator[Degradation]:
