@@ -40,14 +40,16 @@ class Past:
 
 
 def read_history(metrics: Metrics, question: Question) -> History:
-    """Return the episodes of the services in question, and of the busiest."""
+    """Return the episodes of the services in question, and of the busiest. A few points do not show what is usual."""
+    data = Window(metrics.start, metrics.time_at(metrics.size))
+    if metrics.size <= MIN_BASELINE_POINTS:
+        return History(data, metrics.step)
     requests = metrics.requests
     names = [name for name in requests if name in question.services or name not in metrics.libraries]
     names.sort(key=lambda name: (name not in question.services, -requests[name].hits.sum()))
     routes: list[Activity] = []
     for name in names[:MAX_SERVICES]:
         routes += _list_routes(metrics, name, MAX_ROUTES - len(routes))
-    data = Window(metrics.start, metrics.time_at(metrics.size))
     return History(data, metrics.step, find_episodes(routes, Grid(metrics.start, metrics.step)))
 
 
