@@ -114,11 +114,11 @@ class EpisodeChooser:
 
 
 def _is_news(cause: Cause) -> bool:
-    """Return whether a cause stands by itself. An ongoing fault changes logs and calls, and makes noise."""
+    """Return whether a cause stands by itself. An ongoing fault has many effects, and makes noise."""
     change = cause.changes[0]
     if cause.share is None:
-        return change.signal not in {"logs", "calls"}
-    return cause.confidence == "likely" or change.score >= MIN_SCORE
+        return change.signal in {"no_answer", "traffic"}  # a silence has no share
+    return cause.confidence == "likely" or (change.score >= MIN_SCORE and cause.share >= _MIN_OTHER_SHARE)
 
 
 def _has_another(causes: Sequence[Cause], known: Cause) -> bool:
