@@ -24,12 +24,13 @@ class Sent(NamedTuple):
 
 
 def find_fault(sent: Sent, faults: list[Fault]) -> Fault | None:
-    """Return the fault that began nearest to the window, of those that reach into it and are named, else of all."""
+    """Return the fault that began with the window; else, of those that reach into it, the one that is named."""
     start = sent.window.start / 1000
     end = sent.window.end / 1000
     during = [fault for fault in faults if fault["start"] < end and fault["end"] + MARGIN_S > start]
+    beginning = [fault for fault in during if abs(fault["start"] - start) <= MARGIN_S]
     named = [fault for fault in during if is_right(sent.message, fault)]
-    return min(named or during, key=lambda fault: abs(fault["start"] - start), default=None)
+    return min(beginning or named or during, key=lambda fault: abs(fault["start"] - start), default=None)
 
 
 def is_true_trigger(trigger: ChangeEvent, fault: Fault) -> bool:

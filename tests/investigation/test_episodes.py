@@ -75,6 +75,10 @@ CASES = {
         ["600-670 errors", "670-900 errors"],
     ),
     "a stopped worker": ([route(), route(service="worker", silent=[(600, 700)])], ["600-700 silence"]),
+    "it dwindles first": (
+        [route(), route(service="worker", silent=[*((at, at + 15) for at in range(500, 620, 20)), (620, 700)])],
+        ["620-700 silence"],
+    ),
     "a job that runs now and then": ([route(), route(service="job", silent=[(0, 300), (390, 900), (990, 1200)])], []),
 }  # fmt: skip
 

@@ -84,6 +84,16 @@ def test_a_release_before_a_healthy_time_is_only_nearby():
     assert (report.causes[0].trigger, report.nearby_changes) == (None, (release,))
 
 
+def test_a_setting_before_a_healthy_time_does_not_take_the_blame_from_a_store():
+    def request(second):
+        error = "sequence has reached its maximum" * (second >= 800)
+        return page(query(error=error), error=error)
+
+    setting = ChangeEvent("configuration", at(750), "web", "MAIL_FROM")
+    cause = night(request).ask("web", reported_changes=(setting,)).causes[0]
+    assert (cause.title, cause.confidence, cause.trigger) == (f"Errors in {DATABASE}", "possible", None)
+
+
 @pytest.mark.parametrize(
     ("error", "title", "action"),
     [
@@ -234,3 +244,17 @@ def test_in_metrics_a_store_that_fails_a_few_calls_and_gets_no_more_is_the_cause
     assert [(row.service, row.confidence) for row in analyse(metrics, Question(("web",))).causes] == [
         ("db", "possible")
     ]
+
+
+def test_a_worker_that_stops_during_a_slowdown_is_its_own_cause():
+    def request(second):
+        task = node("worker", "run", 5, kind="consumer")
+        send = node("web", "send", 1, *[task] * (second < 780), kind="producer", tags={"messaging.system": "kafka"})
+        polls = [query("SELECT state FROM task")] * (1 if second < 780 else 9)
+        return page(query(ms=800 if second >= 650 else 4), send, *polls)
+
+    report = night(request).ask("worker", symptom="errors", events=alert(850))
+    assert (report.causes[0].title, report.onset) == (
+        "worker does not process its messages",
+        pytest.approx(at(780), abs=4000),
+    )

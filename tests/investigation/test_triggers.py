@@ -81,7 +81,8 @@ def test_which_of_two_changes_is_the_trigger(best, other):
 @table(
     "trigger, sure",
     {
-        "a flag that took a minute to arrive": (change("bank", 940, "flag"), True),
+        "a flag that took a minute to arrive": (change("bank", 940, "flag"), False),
+        "one that took half a minute": (change("bank", 975, "flag"), True),
         "a report after the onset": (change("bank", 1008), False),
         "a long rollout": (seen("bank", 700, until=1200), False),
         "a flag of no service": (change("", 1000, "flag"), False),

@@ -52,11 +52,7 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
 def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[ChangeEvent]:
     """Return the changes that can have set off the fault of a window. An earlier fault's trigger and repair cannot."""
     suspects = [change for change in changes if change.at < periods.window.end + REPORT_DELAY_MS]
-    if periods.episodes:
-        earliest = min(periods.window.start, *(episode.earliest for episode in periods.episodes))
-    elif periods.left_out:
-        earliest = periods.left_out[-1].end
-    else:
+    if (earliest := periods.earliest) is None:
         return suspects
     return [
         change

@@ -37,6 +37,7 @@ _MAX_OBSERVATIONS = 6  # of one interval, however long it is
 _MIN_SILENCE_MS = 30_000  # a restart takes less
 _MIN_MISSED = 15  # chance leaves out so many requests less than once in a million times
 _MAX_SILENT = 0.1  # of the usual requests
+_MAX_DWINDLED = 0.5
 
 
 @dataclass(frozen=True, slots=True)
@@ -230,15 +231,27 @@ def _find_silence(services: Sequence[Activity], grid: Grid) -> Iterator[Degradat
     for service, segments in zip(services, segment_silence(hits, expected, grid.max_observations), strict=True):
         active = 0
         for segment in segments:
-            start = grid.time_at(segment.first)
-            end = grid.time_at(segment.stop)
-            if segment.level > _MAX_SILENT:
-                active += end - start
-                continue
-            is_steady = active >= max(_MIN_USUAL_MS, (start - grid.start) / 2)
-            if is_steady and end - start >= _MIN_SILENCE_MS and segment.size >= _MIN_MISSED:
-                earliest = grid.time_at(np.flatnonzero(service.hits[: segment.first]).max(initial=0))
-                yield Degradation(service.service, "", "silence", earliest, start, end, segment.stop < size)
+            first, stop = _find_quiet_part(segment, service.hits)
+            start = grid.time_at(first)
+            end = grid.time_at(stop)
+            is_steady = active >= max(_MIN_USUAL_MS, (grid.time_at(segment.first) - grid.start) / 2)
+            missed = segment.size * (stop - first) / (segment.stop - segment.first)
+            if is_steady and end - start >= _MIN_SILENCE_MS and missed >= _MIN_MISSED:
+                earliest = grid.time_at(np.flatnonzero(service.hits[:first]).max(initial=0))
+                yield Degradation(service.service, "", "silence", earliest, start, end, stop < size)
+            elif segment.level > _MAX_SILENT:
+                active += (segment.stop - segment.first) * grid.step
+
+
+def _find_quiet_part(segment: Segment, hits: Values) -> tuple[int, int]:
+    """Return a segment with hardly any requests; of one in which they dwindled, its longest time without any."""
+    if segment.level <= _MAX_SILENT:
+        return segment.first, segment.stop
+    if segment.level > _MAX_DWINDLED:
+        return segment.first, segment.first
+    used = np.r_[segment.first - 1, segment.first + np.flatnonzero(hits[segment.first : segment.stop]), segment.stop]
+    longest = int(np.diff(used).argmax())
+    return int(used[longest]) + 1, int(used[longest + 1])
 
 
 def _measure_usual_rate(hits: Values, grid: Grid) -> float:

@@ -11,8 +11,7 @@ from sightline_investigation.ranking import MAX_CAUSES, MIN_SCORE
 
 type FindCauses = Callable[[Periods, Question], Sequence[Cause]]
 
-_ALERT_DELAY_MS = 90_000  # after its last bad request, a monitor may still begin to fire
-_ALERT_WINDOW_MS = 300_000  # or be asked about: its evaluation window is commonly this long
+_ALERT_DELAY_MS = 120_000  # after its last bad request, a monitor may still begin to fire
 _RECENT_MS = 900_000  # without an alert, nobody asks about what ended earlier
 _MIN_ALONE_MS = 30_000  # less time before the next episode is too little to compare
 _MAX_CANDIDATES = 2  # each takes up to four comparisons
@@ -30,12 +29,11 @@ def list_candidates(history: History, question: Question) -> list[Episode]:
     if not alerts:
         return _sort(row for row in concerned if row.end >= history.data.end - _RECENT_MS)[:_MAX_CANDIDATES]
     alerted = max(alerts)
-    near = _sort(row for row in history.episodes if row.start <= alerted and row.end >= alerted - _ALERT_WINDOW_MS)
+    near = [row for row in reversed(history.episodes) if row.start <= alerted <= row.end + _ALERT_DELAY_MS]
     current = [row for row in near if not row.has_ended or row.end >= alerted - history.step]
-    recent = [row for row in near if row in concerned and row.end >= alerted - _ALERT_DELAY_MS]
+    own = [row for row in (*current, *near) if row in concerned]
     # A small fault of these requests may be a large one of others, or of another measure.
-    found = [*_sort_by_start(row for row in current if row in concerned), *recent, *_sort_by_start(current)]
-    found = list(dict.fromkeys([*found, *(row for row in near if row in concerned)]))
+    found = list(dict.fromkeys([*own, *current]))
     if found and found[0].has_ended and question.still_fires:
         # An alert on failures does not go on because of slowness, or because all traffic has stopped.
         later = (row for row in concerned if row.start > alerted and row.kinds & found[0].kinds)
@@ -45,10 +43,6 @@ def list_candidates(history: History, question: Question) -> list[Episode]:
 
 def _sort(episodes: Iterable[Episode]) -> list[Episode]:
     return sorted(episodes, key=lambda episode: (episode.has_ended, -episode.start))
-
-
-def _sort_by_start(episodes: Iterable[Episode]) -> list[Episode]:
-    return sorted(episodes, key=lambda episode: -episode.start)
 
 
 @dataclass(frozen=True, slots=True)

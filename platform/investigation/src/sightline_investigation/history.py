@@ -48,6 +48,18 @@ class Periods:
         return None
 
     @property
+    def earliest(self) -> int | None:
+        """The time until which all was well, or another fault lasted; None if that is not known."""
+        if self.episodes:
+            return min(self.window.start, *(episode.earliest for episode in self.episodes))
+        return self.left_out[-1].end if self.left_out else None
+
+    @property
+    def silent(self) -> set[str]:
+        """The services whose requests stopped with its last episode."""
+        return {row.service for last in self.episodes[-1:] for row in last.degradations if row.kind == "silence"}
+
+    @property
     def routes(self) -> set[tuple[str, str]]:
         """The services and routes that got worse with its first episode; empty if only whole services did."""
         return {(row.service, row.route) for first in self.episodes[:1] for row in first.degradations if row.route}

@@ -116,6 +116,9 @@ def rank(
     if not any(change.score >= MIN_SCORE for change in ordered if change not in explained) and not division.shares:
         explained = set()  # services that explain each other
     own = [change for change in ordered if change not in explained and not _is_earlier(change, division.earlier)]
+    if division.is_silent and any(_is_unanswered(change, question) for change in own):
+        # Others still send to it, so their calls and logs have changed because it is silent.
+        own = [change for change in own if change.signal not in {"calls", "logs", "traffic"}]
     division = _without_earlier(replace(division, shares=tuple(_cap(division.shares))))
     shares = division.shares
     causes = _rank_by_share(own, division.symptoms, shares, question)
@@ -152,12 +155,15 @@ def rank(
     )
 
 
-def is_silent_without_stall(asked: Collection[str], requests: Mapping[str, tuple[Requests, Requests]]) -> bool:
+def is_silent_without_stall(
+    asked: Collection[str], silent: Collection[str], requests: Mapping[str, tuple[Requests, Requests]]
+) -> bool:
     """Return whether a service in question has lost its requests, and slowness has not produced that.
 
     It has if a service is as busy as before with far fewer requests. Each has those of baseline and window.
+    The `silent` ones are known to have lost theirs, though a worker may still poll.
     """
-    is_silent = False
+    is_silent = any(service in silent for service in asked)
     for service, (before, after) in requests.items():
         if not before.count or after.per_second > _MAX_STALLED * before.per_second:
             continue
@@ -221,6 +227,10 @@ def _cap(shares: Sequence[Share]) -> list[Share]:
 
 def _list_measures(symptoms: Iterable[Symptom]) -> list[Measure]:
     return [symptom.measure for symptom in symptoms]
+
+
+def _is_unanswered(change: Change, question: Question) -> bool:
+    return change.service in question.services and change.signal == "no_answer" and change.score >= MIN_SCORE
 
 
 def _is_only_slow(cause: Cause) -> bool:

@@ -22,6 +22,7 @@ _REPORTED_MARGINS_MS = (REPORT_DELAY_MS, 120_000)
 """The same for one that is only reported: a service polls for its flags and settings."""
 _RELEASE_MARGINS_MS = (REPORT_DELAY_MS, 45_000)
 """The same for a reported release. It serves as soon as it has started, so a healthy time after it clears it."""
+_PROMPT_MS = 30_000  # most services have polled or restarted by then
 _LONG_AGO = Window(-(2**62), -(2**62))
 
 
@@ -103,7 +104,14 @@ def is_convincing(trigger: ChangeEvent, onset: Window) -> bool:
     A fault that begins late in a long rollout, or before the report of a change, may have nothing to do with it.
     """
     after_ms = _get_margins(trigger)[1]
-    return bool(trigger.service) and not _is_late(trigger, onset) and onset.start <= trigger.at + after_ms
+    is_timely = not _is_late(trigger, onset) and onset.start <= trigger.at + after_ms
+    return bool(trigger.service) and is_timely and is_prompt(trigger, onset)
+
+
+def is_prompt(trigger: ChangeEvent, onset: Window) -> bool:
+    """Return false for a reported flag or setting after which requests stayed healthy for a while."""
+    may_lag = trigger.kind in {"flag", "configuration"} and not trigger.seen
+    return not may_lag or onset.start <= trigger.at + _PROMPT_MS
 
 
 def choose_surge(changes: Iterable[ChangeEvent], onset: Window, upstream: Collection[str]) -> ChangeEvent | None:

@@ -271,7 +271,8 @@ def _compare(past: Past, question: Question, periods: Periods) -> Report:
     min_strength = _SEARCHED_STRENGTH if question.start is None else 1
     division, parts = _divide(divider, question, entries, min_strength)
     requests = {name: service_details.count_requests(metrics, split, name) for name in metrics.requests}
-    division = replace(division, is_silent=is_silent_without_stall(asked, requests), earlier=periods.earlier)
+    is_silent = is_silent_without_stall(asked, periods.silent, requests)
+    division = replace(division, is_silent=is_silent, earlier=periods.earlier)
     volumes = Volumes(metrics, split, asked, question.is_alerting)
     # The number of a service's requests is decided by its callers, unless their spans show that they still send.
     led = [name for name in asked if name in volumes.shifts and not volumes.is_stopped_consumer(name, metrics.requests)]

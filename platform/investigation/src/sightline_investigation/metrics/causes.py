@@ -34,11 +34,6 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     is_library = owner in metrics.libraries
     direct = [owner, part.series.service, *(metrics.list_callers(owner) if is_library else ())]
     upstream = metrics.find_upstream([*direct, *(call.caller for call in divider.list_clients(owner))])
-    failing = [
-        call for call in divider.list_clients(owner) if divider.find_rise(call.caller, measure).shift.strength >= 1
-    ]
-    if part.kind in {"database", "cache"} and len(failing) > 1:
-        direct = [owner]  # the change of one client hardly spoils the others
     # A service also fails on what its callees answer, whether its own metrics or its caller's show that.
     has_served = part.series.role in ENTRIES or (part.kind == "service" and part.change.signal == "errors")
     callees = [call.peer.name for call in divider.list_calls(owner)] if has_served and owner in metrics.requests else []

@@ -280,7 +280,7 @@ def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | Non
     changes = comparison.attribution.facts.changes
     if not changes:
         return None
-    onset = locate_finding(comparison.sample, finding, comparison.periods.window)
+    onset = locate_finding(comparison.sample, finding, comparison.periods)
     service = finding.change.service
     surge = choose_surge(changes, onset, [service]) if finding.change.signal == "traffic" else None
     return surge or choose_trigger(changes, onset, [service])
@@ -292,7 +292,7 @@ def _find_restart(comparison: Comparison, finding: Finding) -> ChangeEvent | Non
     own = [restart for restart in restarts if restart.service == finding.change.service]
     if not own:
         return None
-    return choose_trigger(own, locate_finding(comparison.sample, finding, comparison.periods.window), [own[0].service])
+    return choose_trigger(own, locate_finding(comparison.sample, finding, comparison.periods), [own[0].service])
 
 
 def _find_effect(comparison: Comparison, name: str) -> ExampleSpan | None:

@@ -25,7 +25,7 @@ from sightline_investigation.spans.facts import Facts, Origin
 from sightline_investigation.spans.failures import mentions_address
 from sightline_investigation.spans.findings import Finding, Part
 from sightline_investigation.spans.places import find_shared_place, find_unreached_place
-from sightline_investigation.triggers import choose_surge
+from sightline_investigation.triggers import choose_surge, is_prompt
 
 _MIN_HELD = 0.5
 """The workers or connections that a part must hold on top, on average, to make others wait. A pool has at least one."""
@@ -154,6 +154,8 @@ class _Tracer:
             return replace(origin, trigger=surge if surge and self._is_crowded(part) else None)
         if trigger.service in {owner, ""}:
             return replace(origin, certain=origin.certain and facts.is_convincing(part, trigger), trigger=trigger)
+        if not is_prompt(trigger, facts.onsets[part]):
+            return replace(origin, certain=False)
         if owner not in self.kinds:
             origin = facts.give(part, trigger.service, name_effect(origin.finding.change, trigger))
         return replace(origin, certain=False, trigger=trigger)

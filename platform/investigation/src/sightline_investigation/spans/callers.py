@@ -6,6 +6,8 @@ vain, most of its connections are bad, it lacks CPU, or the callee serves its ot
 
 from typing import TYPE_CHECKING
 
+from sightline_investigation.triggers import is_prompt
+
 if TYPE_CHECKING:
     from sightline_investigation.spans.facts import Facts, Origin
     from sightline_investigation.spans.findings import Part
@@ -26,7 +28,7 @@ def blame_caller(facts: Facts, part: Part) -> Origin | None:
         return None
     caller, failures = part.service, facts.failures.get(part)
     title = f"The calls of {caller} to {part.callee} {'fail' if failures else 'are slow'}"
-    is_changed = trigger is not None and trigger.service == caller
+    is_changed = trigger is not None and trigger.service == caller and is_prompt(trigger, facts.onsets[part])
     if failures and failures.impatient:
         title = f"{caller} gives up on {part.callee} sooner than before"
         return facts.give(part, caller, title, certain=failures.outlasted or is_changed)

@@ -144,7 +144,7 @@ def compare_periods(
     if slowdown >= COMMON_SLOWDOWN:
         gaps.append(Gap("hosts", f"most services are {slowdown:.1f} times slower; check what they share"))
     calls = list_calls(sample)
-    attribution = attribute(sample, read_facts(sample, findings, suspects, window), findings, calls, window_s)
+    attribution = attribute(sample, read_facts(sample, findings, suspects, periods), findings, calls, window_s)
     evidence = weigh(sample, attribution.findings, calls)
     return Comparison(
         source,

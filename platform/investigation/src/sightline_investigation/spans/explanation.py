@@ -43,7 +43,7 @@ def _explain(comparison: Comparison, question: Question) -> Explanation:
         name: (comparison.count_requests(name, during=False), comparison.count_requests(name)) for name in served
     }
     symptoms = tuple(_count_exactly(comparison, rise) for rise in rises)
-    is_silent = is_silent_without_stall(question.services, requests)
+    is_silent = is_silent_without_stall(question.services, comparison.periods.silent, requests)
     division = Division(symptoms, tuple(shares), is_silent, comparison.periods.earlier)
     changed = {item.change.service for item in comparison.evidence if item.change.score >= MIN_SCORE}
     elsewhere = sorted(changed - {change.service for change in changes})

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from sightline_investigation.history import Periods
 from sightline_investigation.model import ChangeEvent, Kind, Window
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.failures import Failures, describe_failures
@@ -112,17 +113,23 @@ class Facts:
         return change.ended_at > self.onsets[part].end and not is_confined
 
 
-def locate_finding(sample: Database, finding: Finding, window: Window) -> Window:
+def locate_finding(sample: Database, finding: Finding, periods: Periods) -> Window:
     """Return the times between which the spans of a finding became bad."""
     rows = sample.rows(_COURSE.format(observations=finding.observations or _NOTHING), **finding.parameters)
     starts, ends, bad, unusual = np.array(rows, dtype=np.int64).reshape(-1, 4).T
     # A queue or a leak makes spans unusually slow long before they are as slow as in most of the window.
     kinds = (bad, unusual) if finding.change.unit == "ms" else (bad,)
-    onsets = [locate_onset(Samples(starts, ends, np.ones_like(marks), marks), window) for marks in kinds]
-    return Window(min(onset.start for onset in onsets), onsets[0].end)
+    onsets = [locate_onset(Samples(starts, ends, np.ones_like(marks), marks), periods.window) for marks in kinds]
+    start = min(onset.start for onset in onsets)
+    # The episode is from all spans, and the sample has none of the time that is left out.
+    if periods.earliest is not None and start < periods.earliest <= onsets[0].end:
+        start = periods.earliest
+    return Window(start, onsets[0].end)
 
 
-def read_facts(sample: Database, findings: Sequence[Finding], changes: Sequence[ChangeEvent], window: Window) -> Facts:
+def read_facts(
+    sample: Database, findings: Sequence[Finding], changes: Sequence[ChangeEvent], periods: Periods
+) -> Facts:
     """Return the facts on the parts of the clearest findings."""
     parts: dict[Part, Finding] = {}
     for finding in sorted(findings, key=lambda item: (-item.change.score, -item.clarity, item.change.text)):
@@ -138,5 +145,5 @@ def read_facts(sample: Database, findings: Sequence[Finding], changes: Sequence[
         pods=dict(sample.rows("SELECT pod, min(service) FROM spans GROUP BY ALL")),
         starved={item.change.service for item in findings if item.change.signal == "cpu" and item.is_clear},
         changes=changes,
-        onsets={part: locate_finding(sample, finding, window) for part, finding in parts.items() if changes},
+        onsets={part: locate_finding(sample, finding, periods) for part, finding in parts.items() if changes},
     )
