@@ -21,6 +21,8 @@ from sightline_local.reads import investigation
 from tests.local.kit import Clock, running
 
 POLL_S = {"local": 5, "datadog": 30}
+LAG_S = {"local": 0, "datadog": 60}
+"""The newest data that a source leaves out. It can be asked for this long after the recording."""
 EXPORT_S = 3
 """A span arrives this long after its end."""
 
@@ -72,7 +74,7 @@ def replay(folder: Path, truth: dict[str, Any], source: str) -> list[Sent]:
             watcher = connect({"DD_HOST": backend.addresses["api"]}, source=source, warn=print)
             watcher.transport.transport = RecordedMonitors(watcher.transport.transport, alerts, clock)
             watcher.transport.clock = clock
-            for now in range(int(truth["start"]), int(truth["end"]), POLL_S[source]):
+            for now in range(int(truth["start"]), int(truth["end"]) + LAG_S[source], POLL_S[source]):
                 clock.now = now
                 with hide_future(now), mock.patch.object(incidents, "describe_incident", describe):
                     watcher.poll(now * 1000)

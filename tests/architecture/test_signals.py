@@ -7,6 +7,7 @@ import pytest
 
 from sightline_dashboards.compiler import compile_boards
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.telemetry.metrics import DISTRIBUTIONS, METRICS, PROCESS_TAGS, Metric
@@ -57,13 +58,7 @@ def asked() -> list[tree.MetricQuery]:
     return [query for each in parsed if each is not None for query in tree.queries(each)]
 
 
-def terms(query: tree.MetricQuery) -> list[str]:
-    """Return the `key:value` terms of a filter; the shop's filters are plain."""
-    assert all(isinstance(part, tree.Term) for part in query.where.parts)
-    return [part.text for part in query.where.parts if isinstance(part, tree.Term) and part.text != "*"]
-
-
-ASKED = sorted({(query.metric, key) for query in asked() for key in (*terms(query), *query.by)})
+ASKED = sorted({(query.metric, key) for query in asked() for key in (*list_selected_tags(query.where), *query.by)})
 
 
 @pytest.mark.parametrize(("metric", "term"), ASKED)

@@ -195,7 +195,7 @@ def _describe(course: _Course, first: int, stop: int, usual: float, grid: Grid) 
     # So many healthy requests in a row are no chance.
     enough = math.log(_CHANCE) / math.log1p(-share)
 
-    def is_pause(after: int, before: int) -> bool:
+    def is_pause(after: int | np.integer, before: int | np.integer) -> bool:
         used = np.flatnonzero(course.counts[after + 1 : before])
         return bool(served[before] - served[after + 1] >= enough and (used[-1] + 1) * grid.step >= MIN_PAUSE_MS)
 

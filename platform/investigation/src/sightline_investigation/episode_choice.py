@@ -11,7 +11,8 @@ from sightline_investigation.ranking import MAX_CAUSES, MIN_SCORE
 
 type FindCauses = Callable[[Periods, Question], Sequence[Cause]]
 
-_ALERT_DELAY_MS = 120_000  # after its last bad request, a monitor may still begin to fire
+ALERT_DELAY_MS = 120_000
+"""For this long after its last bad request, a monitor may still begin to fire."""
 _RECENT_MS = 900_000  # without an alert, nobody asks about what ended earlier
 _MIN_ALONE_MS = 30_000  # less time before the next episode is too little to compare
 _MAX_CANDIDATES = 2  # each takes up to four comparisons
@@ -29,7 +30,7 @@ def list_candidates(history: History, question: Question) -> list[Episode]:
     if not alerts:
         return _sort(row for row in concerned if row.end >= history.data.end - _RECENT_MS)[:_MAX_CANDIDATES]
     alerted = max(alerts)
-    near = [row for row in reversed(history.episodes) if row.start <= alerted <= row.end + _ALERT_DELAY_MS]
+    near = [row for row in reversed(history.episodes) if row.start <= alerted <= row.end + ALERT_DELAY_MS]
     current = [row for row in near if not row.has_ended or row.end >= alerted - history.step]
     own = [row for row in (*current, *near) if row in concerned]
     # A small fault of these requests may be a large one of others, or of another measure.

@@ -25,6 +25,7 @@ class Periods:
         episodes: those that the window is about.
         earlier: the causes of other episodes that still lasted when it began.
         recoveries: when routes were healthy again.
+        is_past: a rise that is too small for an episode has ended with the window.
     """
 
     since: int
@@ -34,6 +35,7 @@ class Periods:
     episodes: tuple[Episode, ...] = ()
     earlier: tuple[Cause, ...] = ()
     recoveries: tuple[int, ...] = ()
+    is_past: bool = False
 
     @property
     def healthy(self) -> list[Window]:
@@ -45,7 +47,7 @@ class Periods:
         """When its episodes ended, if all have."""
         if self.episodes and all(episode.has_ended for episode in self.episodes):
             return max(episode.end for episode in self.episodes)
-        return None
+        return self.window.end if self.is_past else None
 
     @property
     def earliest(self) -> int | None:

@@ -16,7 +16,7 @@ from sightline_investigation.change_events import (
     list_suspects,
     merge_changes,
 )
-from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates
+from sightline_investigation.episode_choice import ALERT_DELAY_MS, EpisodeChooser, add_episodes, list_candidates
 from sightline_investigation.history import Periods
 from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
@@ -180,7 +180,13 @@ def _find_rises(past: Past, question: Question, watched: Iterable[Watched]) -> l
                 if (strength := subject.find_rise(divider).shift.strength) >= _SEARCHED_STRENGTH:
                     candidates.append((subject.measure == question.symptom, subject is whole, strength, start, stop))
     bounds = dict.fromkeys(candidate[-2:] for candidate in sorted(candidates, reverse=True))
-    return [slice(start, stop) for start, stop in bounds]
+    alerted = min((event.at for event in question.events if event.kind == "alert"), default=0)
+    # A rise that had ended well before the alerts is not what they are about.
+    return [
+        slice(*pair)
+        for pair in bounds
+        if pair[1] == metrics.size or alerted <= metrics.time_at(pair[1]) + ALERT_DELAY_MS
+    ]
 
 
 def _search_changes(past: Past, question: Question) -> Iterator[Report]:

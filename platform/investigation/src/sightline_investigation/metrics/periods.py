@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
@@ -32,7 +32,8 @@ class Past:
 
     def guess(self, question: Question, intervals: slice, *, is_onset: bool) -> Periods:
         """Return the periods of a window that no episode has suggested."""
-        return self.history.frame_guess(question, self.locate(intervals), is_onset=is_onset)
+        periods = self.history.frame_guess(question, self.locate(intervals), is_onset=is_onset)
+        return replace(periods, is_past=intervals.stop < self.metrics.size)
 
     def split(self, question: Question, intervals: slice) -> Split:
         """Return exactly these intervals, with their baseline."""
