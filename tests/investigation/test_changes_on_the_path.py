@@ -164,7 +164,7 @@ def in_metrics(kind, service, seconds=0):
         "a gRPC service is dead": (NO_DRIVER, [], "driver?"),
         "its release never starts": (NO_DRIVER, [in_metrics("release", "driver")], "driver: release driver"),
         "the last step is dead": (measured(route=NO_ROUTE, http={"failing": 75}), [], "route"),
-        "a flag": (FAILING, [in_metrics("flag", "customer", -40)], "customer: flag customer"),
+        "a flag": (FAILING, [in_metrics("flag", "customer", -20)], "customer: flag customer"),
         "a release after the onset": ([*FAILING, *released("customer", 11)], [], "customer"),
         "the caller's setting": (FAILING, [in_metrics("configuration", "web")], "web?: configuration web"),
         "traffic": (OVERLOADED, [], "customer?: traffic web"),
