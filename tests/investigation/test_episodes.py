@@ -129,6 +129,12 @@ def test_the_baseline_is_made_of_the_healthy_periods():
     assert NIGHT.frame_episodes(Question(), NIGHT.episodes[:1]).ended_at == 400_000
 
 
+def test_in_a_given_window_each_symptom_has_its_own_end():
+    periods = NIGHT.frame(Question(), Window(600_000, 1_200_000))
+    assert [periods.find_end(measure) for measure in ("errors", "latency", None)] == [800_000, None, None]
+    assert NIGHT.frame(Question(), Window(600_000, 880_000)).find_end("latency") is None
+
+
 def test_the_time_in_which_an_alert_has_fired_is_no_baseline():
     periods = history(route()).frame(alerted(500), Window(900_000, 1_200_000))
     assert seconds(periods.healthy) == [(0, 500)]

@@ -125,7 +125,7 @@ def _has_another(causes: Sequence[Cause], known: Cause) -> bool:
 
 def add_episodes(report: Report, history: History, periods: Periods) -> Report:
     """Return a report that says when its fault ended, and which other faults there were."""
-    causes = [add_action(replace(cause, ended_at=periods.ended_at)) for cause in report.causes]
+    causes = [add_action(replace(cause, ended_at=periods.find_end(cause.measure))) for cause in report.causes]
     if causes:
         named = {cause.service for cause in causes}
         going_on = (cause for cause in periods.earlier if cause.ended_at is None and cause.service not in named)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from sightline_investigation.model import Cause, DegradationKind, Episode, Question, Window
+from sightline_investigation.model import Cause, DegradationKind, Episode, Measure, Question, Window
 
 BASELINE_MS = 3_600_000
 """Of healthy time: enough requests to compare with, at much the same time of day."""
@@ -48,6 +48,13 @@ class Periods:
         if self.episodes and all(episode.has_ended for episode in self.episodes):
             return max(episode.end for episode in self.episodes)
         return self.window.end if self.is_past else None
+
+    def find_end(self, measure: Measure | None) -> int | None:
+        """Return when one symptom ended. A given window may have several faults, or a small one that goes on."""
+        own = tuple(episode for episode in self.episodes if measure in episode.kinds)
+        if not own and (measure is None or self.onset is not None):
+            return self.ended_at
+        return replace(self, episodes=own).ended_at
 
     @property
     def earliest(self) -> int | None:
