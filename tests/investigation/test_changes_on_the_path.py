@@ -61,7 +61,7 @@ def evaluated(**result):
         "a gRPC service is dead": ({}, {"driver": False}, [reported("release", "route", -5)], "driver"),
         "a release has a slow query": ({}, {"customer": "2", "sql_ms": 300}, [], "customer?: release customer"),
         "a query is slow by itself": ({}, {"sql_ms": 300}, [], "mysql"),
-        "a flag is reported": ({}, {"fails": True}, [reported("flag", "customer", -40)], "customer: flag customer"),
+        "a flag is reported": ({}, {"fails": True}, [reported("flag", "customer", -20)], "customer: flag customer"),
         "a flag is on the spans": (
             {"tags": evaluated(variant="off")}, {"tags": evaluated(variant="on"), "fails": True},
             [], "customer: flag customer",

@@ -25,7 +25,7 @@ class Mutes:
 
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
-        self.match = ActiveDowntimes(backend.objects.all(KIND), backend.now_s()).match
+        self.match = backend.objects.derive(KIND, ActiveDowntimes, backend.now_s()).match
 
     def describe(self, monitors: Iterable[Mapping[str, Any]]) -> dict[str, int | None] | None:
         """Return until when none of these monitors notifies; None if one does. Of groups, those that alert count."""
