@@ -120,19 +120,29 @@ def _find_failures(rows: Sequence[Activity], services: Sequence[Activity], grid:
 
 def _find_slowness(routes: Sequence[Activity], grid: Grid) -> Iterator[Degradation]:
     """Yield the slow times of routes, and those of services by their routes' usual times, whatever the mix is."""
-    courses = [_measure_latency(route) for route in routes]
-    usual = list(_find_usual_latencies(courses, grid))
-    for own in group_by(usual, lambda row: row[0].activity.service).values():
-        if len(own) > 1:
-            counts = np.sum([course.counts for course, _, _ in own], axis=0)
-            expected = np.sum([course.counts * level for course, _, level in own], axis=0)
-            amounts = np.sum([course.amounts for course, _, _ in own], axis=0)
-            scaled = amounts * counts * _LATENCY_FLOOR_MS / np.maximum(expected, 1e-9)
-            whole = _Course(replace(own[0][0].activity, route=""), "latency", scaled, counts, _limit_latency)
-            (segments,) = segment_means(scaled[np.newaxis], counts[np.newaxis], grid.max_observations)
-            yield from _cut(whole, segments, _LATENCY_FLOOR_MS, grid)
-        for course, segments, level in own:
-            yield from _cut(course, segments, level, grid)
+    usual = list(_find_usual_latencies([_measure_latency(route) for route in routes], grid))
+    by_service = group_by(usual, lambda row: row[0].activity.service)
+    wholes = [_scale_to_usual([(row[0], row[2]) for row in own]) for own in by_service.values() if len(own) > 1]
+    for whole, segments in zip(wholes, _segment_latencies(wholes, grid), strict=True):
+        yield from _cut(whole, segments, _LATENCY_FLOOR_MS, grid)
+    for course, segments, level in usual:
+        yield from _cut(course, segments, level, grid)
+
+
+def _scale_to_usual(routes: Sequence[tuple[_Course, float]]) -> _Course:
+    """Return the time of a service, given its routes with their usual times, scaled so that the floor is usual."""
+    counts = np.sum([course.counts for course, _ in routes], axis=0)
+    expected = np.sum([course.counts * level for course, level in routes], axis=0)
+    amounts = np.sum([course.amounts for course, _ in routes], axis=0)
+    scaled = amounts * counts * _LATENCY_FLOOR_MS / np.maximum(expected, 1e-9)
+    return _Course(replace(routes[0][0].activity, route=""), "latency", scaled, counts, _limit_latency)
+
+
+def _segment_latencies(courses: Sequence[_Course], grid: Grid) -> list[list[Segment]]:
+    if not courses:
+        return []
+    amounts = np.array([course.amounts for course in courses])
+    return segment_means(amounts, np.array([course.counts for course in courses]), grid.max_observations)
 
 
 def _measure_latency(route: Activity) -> _Course:
@@ -149,8 +159,7 @@ def _measure_latency(route: Activity) -> _Course:
 
 def _find_usual_latencies(courses: Sequence[_Course], grid: Grid) -> Iterator[tuple[_Course, list[Segment], float]]:
     """Yield each course with its segments and its usual level. The lowest may be that of a fault which skips work."""
-    tables = np.array([c.amounts for c in courses]), np.array([c.counts for c in courses])
-    for course, segments in zip(courses, segment_means(*tables, grid.max_observations), strict=True):
+    for course, segments in zip(courses, _segment_latencies(courses, grid), strict=True):
         if not segments:
             continue
         lengths = [segment.stop - segment.first for segment in segments]
