@@ -19,23 +19,31 @@ SELECT min(start_ns) FILTER (NOT reference) // {MS}, bool_or(reference) FROM inp
 WHERE {IN_ENV} AND (reference OR start_ns >= $start AND start_ns < $end)
 """
 _ACTIVITY = f"""
-WITH slots AS MATERIALIZED (
-    SELECT service, resource, (start_ns - $start) // $step AS slot, count(*) AS hits, count_if(error) AS errors,
-        count(*) FILTER (status_code BETWEEN 400 AND 499 AND NOT error) AS refusals,
-        sum(greatest(duration_ns, 0)) / {MS} AS ms, kind IN ('client', 'producer') AS is_call
-    FROM input_spans WHERE entry AND {IN_ENV} AND start_ns >= $start AND start_ns < $end
-    GROUP BY service, resource, slot, is_call
+CREATE OR REPLACE TEMP TABLE slots AS
+SELECT service, resource, kind IN ('client', 'producer') IS true AS is_call, (start_ns - $start) // $step AS slot,
+    count(*) AS hits, count(*) FILTER (error) AS errors,
+    count(*) FILTER (status_code BETWEEN 400 AND 499 AND NOT error) AS refusals,
+    sum(greatest(duration_ns, 0)::DOUBLE) / {MS} AS ms
+FROM input_spans WHERE entry AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL;
+
+CREATE OR REPLACE TEMP TABLE watched AS
+WITH counted AS (
+    SELECT service, resource, is_call, sum(hits) AS total, list_contains($services, service) AS is_asked FROM slots
+    GROUP BY service, resource, is_call
     -- A worker's polls are no requests. But ddtrace makes a database's calls the requests of a service of its own.
-    QUALIFY is_call IS NOT true OR list_contains($services, service) AND bool_and(is_call) OVER (PARTITION BY service)),
+    QUALIFY NOT is_call OR is_asked AND bool_and(is_call) OVER (PARTITION BY service)),
 services AS (
-    SELECT service FROM slots GROUP BY service
-    ORDER BY list_contains($services, service) DESC, sum(hits) DESC, service LIMIT {MAX_SERVICES}),
-routes AS (
-    SELECT service, resource, resource AS route FROM slots SEMI JOIN services USING (service)
-    GROUP BY service, resource
-    ORDER BY list_contains($services, service) DESC, sum(hits) DESC, service, resource LIMIT {MAX_ROUTES})
-SELECT service, coalesce(route, ''), list([slot, hits, errors, refusals, ms])
-FROM slots SEMI JOIN services USING (service) LEFT JOIN routes USING (service, resource) GROUP BY ALL ORDER BY 1, 2
+    SELECT service FROM counted GROUP BY service ORDER BY bool_or(is_asked) DESC, sum(total) DESC, service
+    LIMIT {MAX_SERVICES}),
+named AS (
+    SELECT *, row_number() OVER (ORDER BY is_asked DESC, total DESC, service, resource) <= {MAX_ROUTES} AS is_busy
+    FROM counted SEMI JOIN services USING (service))
+SELECT *, dense_rank() OVER (ORDER BY service, route) - 1 AS number
+FROM (SELECT service, resource, is_call, coalesce(if(is_busy, resource, ''), '') AS route FROM named)
+"""
+_COUNTS = """
+SELECT number, slot, hits, errors, refusals, coalesce(ms, 0) AS ms FROM slots s
+JOIN watched w ON w.service = s.service AND w.resource IS NOT DISTINCT FROM s.resource AND w.is_call = s.is_call
 """
 
 
@@ -59,11 +67,11 @@ def read_history(source: Database, question: Question, end: int) -> History:
     # Whole steps, so that an episode keeps its times from one question to the next.
     grid = Grid(first // step * step, step)
     size = math.ceil((end - grid.start) / step)
-    routes = []
-    parameters = {"start": grid.start * MS, "end": end * MS, "step": step * MS, "services": [*question.services, ""]}
-    for service, route, slots in source.rows(_ACTIVITY, **parameters):
-        values = np.array(slots)
-        table = np.zeros((size, 4))
-        np.add.at(table, values[:, 0].astype(int), values[:, 1:])
-        routes.append(Activity(service, route, *table.T))
+    source.run(_ACTIVITY, start=grid.start * MS, end=end * MS, step=step * MS, services=[*question.services, ""])
+    names = source.rows("SELECT DISTINCT number, service, route FROM watched ORDER BY number")
+    # Rows as Python objects would take as long as the scan.
+    numbers, slots, *counts = source.connection.execute(_COUNTS).fetchnumpy().values()
+    cells = len(names) * size
+    tables = [np.bincount(numbers * size + slots, values, cells).reshape(-1, size) for values in counts]
+    routes = [Activity(service, route, *(table[number] for table in tables)) for number, service, route in names]
     return History(Window(first, end), step, find_episodes(routes, grid))
