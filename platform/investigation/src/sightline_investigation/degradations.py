@@ -215,7 +215,7 @@ def _describe(course: _Course, first: int, stop: int, usual: float, grid: Grid) 
         end = grid.time_at(part[-1] + 1)
         is_brief = end - start < _MIN_LENGTH_MS and (course.kind != "errors" or count < _MANY_FAILURES)
         if count >= _MIN_REQUESTS and not is_brief:
-            rise = _find_first_rise(course, part[0], usual)
+            rise = _find_first_rise(course, int(part[0]), usual)
             earliest = grid.start + round(
                 float(np.interp(served[rise] - enough, served, range(len(served)))) * grid.step
             )
