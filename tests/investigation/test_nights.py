@@ -2,6 +2,7 @@
 
 import pytest
 
+from sightline_investigation.losses import add_losses
 from sightline_investigation.metrics.analysis import analyse
 from sightline_investigation.model import ChangeEvent, Event, Question
 from sightline_investigation.output.summary import summarize
@@ -150,6 +151,12 @@ def test_overlapping_faults_have_their_own_causes_and_impacts(overlapping):
     assert (failing.onset, slow.onset) == (pytest.approx(at(500), abs=2000), pytest.approx(at(700), abs=2000))
     assert summarize(slow).impact.startswith("Mean latency of web rose from ")
     assert "Failed" not in summarize(slow).impact
+
+
+def test_lost_business_is_not_put_down_to_slowness_while_another_fault_fails_requests(overlapping):
+    slow = add_losses(overlapping.ask("web", symptom="latency", events=alert(730)), ["orders"], None, at(900))
+    reason = "requests also failed for another reason, so a loss is not this cause's"
+    assert (slow.losses, slow.missing[-1].reason) == ((), reason)
 
 
 def test_slowness_does_not_explain_failures_that_it_has_not_produced(overlapping):

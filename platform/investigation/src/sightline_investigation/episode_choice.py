@@ -5,12 +5,13 @@ from dataclasses import dataclass, replace
 
 from sightline_investigation.actions import add_action
 from sightline_investigation.history import History, Periods
-from sightline_investigation.model import Cause, Episode, Event, Gap, Question, Report, Window
+from sightline_investigation.model import Cause, Episode, Event, Gap, Question, Report
 from sightline_investigation.output.phrases import describe_episode, format_time
 from sightline_investigation.ranking import MAX_CAUSES, MIN_SCORE
 
 type FindCauses = Callable[[Periods, Question], Sequence[Cause]]
 
+NO_HEALTHY_TIME = Gap("baseline", "no healthy time was found before the window")
 ALERT_DELAY_MS = 120_000
 """For this long after its last bad request, a monitor may still begin to fire."""
 _RECENT_MS = 900_000  # without an alert, nobody asks about what ended earlier
@@ -70,8 +71,7 @@ class EpisodeChooser:
         is_about_start = any(event.kind == "alert" and event.at < start for event in self.question.events)
         if start < window.start + _RECENT_MS or periods.ended_at is not None or is_about_start:
             return periods
-        left_out = (*periods.left_out, Window(window.start - self.history.step, start))
-        recent = replace(periods, window=Window(start, window.end), onset=None, left_out=left_out)
+        recent = periods.cut(start, self.history.step)
         names = [row.service for row in self.find_causes(recent, self.question)]
         return recent if names and cause.service not in names else periods
 
@@ -133,7 +133,7 @@ def add_episodes(report: Report, history: History, periods: Periods) -> Report:
     recent = [episode for episode in history.episodes if episode.end > periods.since][-_MAX_LISTED:]
     missing = list(report.missing)
     if periods.left_out and report.baseline is None:
-        missing.insert(0, Gap("baseline", "no healthy time was found before the window"))
+        missing.insert(0, NO_HEALTHY_TIME)
     later = [episode for episode in recent if episode.start >= periods.window.end and not episode.has_ended]
     if later and periods.onset is not None:
         began = format_time(later[-1].start, beside=periods.window.end)
@@ -149,11 +149,3 @@ def add_episodes(report: Report, history: History, periods: Periods) -> Report:
         episodes=tuple(recent),
         left_out=periods.left_out if report.baseline else (),
     )
-
-
-def span_baseline(periods: Periods, covered: Window) -> Window:
-    """Return the time from the first to the last healthy part of the baseline, as far as data has `covered` it."""
-    healthy = periods.healthy
-    if not periods.left_out or not healthy:
-        return covered
-    return Window(covered.start, min(covered.end, healthy[-1].end))

@@ -49,6 +49,16 @@ class Periods:
             return max(episode.end for episode in self.episodes)
         return self.window.end if self.is_past else None
 
+    @property
+    def healthy_end(self) -> int:
+        """The end of the baseline's last part."""
+        return max((part.end for part in self.healthy), default=self.window.start)
+
+    def cut(self, start: int, step: int) -> Periods:
+        """Return the window from a later time on, with the same baseline. The old start is exact to a `step`."""
+        left_out = (*self.left_out, Window(self.window.start - step, start))
+        return replace(self, window=Window(start, self.window.end), onset=None, left_out=left_out)
+
     def find_end(self, measure: Measure | None) -> int | None:
         """Return when one symptom ended. A given window may have several faults, or a small one that goes on."""
         own = tuple(episode for episode in self.episodes if measure in episode.kinds)

@@ -10,6 +10,7 @@ from sightline_core.errors import SightlineError
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.series import roll_up
 from sightline_investigation.model import Gap, Loss, Report, Window
+from sightline_investigation.ranking import is_of_first_cause
 from sightline_slo.kpi_tags import parse_kpi
 
 MAX_KPIS = 5
@@ -18,7 +19,6 @@ _BUCKET_S = 10  # in which KPIs are sent
 _MAX_POINTS = 1000  # Datadog keeps to a rollup up to 1,500: https://docs.datadoghq.com/dashboards/functions/rollup/
 _MIN_BASELINE_POINTS = 6  # fewer do not show how much a KPI varies
 _MIN_STRETCHES = 10  # of the baseline, from which that variation is estimated
-_MAX_UNEXPLAINED = 0.5
 _MIN_DEVIATIONS = 4  # so that at least 16 events must be missing
 
 Points = Mapping[int, float]
@@ -63,8 +63,7 @@ def _has_other_failures(report: Report) -> bool:
     """Return whether the first cause only slows requests down, while others fail."""
     if not report.causes or report.causes[0].measure != "latency":
         return False
-    is_explained = any(row.measure == "errors" and row.unexplained <= _MAX_UNEXPLAINED for row in report.symptoms)
-    if is_explained and all(cause.measure != "errors" for cause in report.causes):
+    if any(row.measure == "errors" and is_of_first_cause(row, report.causes) for row in report.symptoms):
         return False
     window = report.window
     during = (row for row in report.episodes if row.start < window.end and row.end > window.start)

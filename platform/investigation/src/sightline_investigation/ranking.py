@@ -35,6 +35,7 @@ _FAILURES = frozenset({"errors", "no_answer", "network"})
 _SLOWNESS = frozenset({"self_time", "latency", "network"})
 _MAX_SILENT = 0.25  # of the usual requests
 _MAX_STALLED = 0.5  # of the usual requests
+_MAX_UNEXPLAINED = 0.5
 _MOSTLY_EARLIER = 0.75  # of a symptom: the rest is within the error of the division
 _TITLES: dict[Signal, str] = {
     "errors": "Errors in {}",
@@ -171,6 +172,13 @@ def is_silent_without_stall(
             return False
         is_silent |= service in asked and after.per_second <= _MAX_SILENT * before.per_second
     return is_silent
+
+
+def is_of_first_cause(symptom: Symptom, causes: Sequence[Cause]) -> bool:
+    """Return false for what another cause explains, or nothing does, beside a symptom that the first cause has."""
+    if not causes or causes[0].measure in {None, symptom.measure}:
+        return True
+    return symptom.unexplained <= _MAX_UNEXPLAINED and all(cause.measure != symptom.measure for cause in causes)
 
 
 def list_doubts(ranking: Ranking, question: Question) -> list[Gap]:

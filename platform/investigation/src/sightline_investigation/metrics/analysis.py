@@ -16,7 +16,13 @@ from sightline_investigation.change_events import (
     list_suspects,
     merge_changes,
 )
-from sightline_investigation.episode_choice import ALERT_DELAY_MS, EpisodeChooser, add_episodes, list_candidates
+from sightline_investigation.episode_choice import (
+    ALERT_DELAY_MS,
+    NO_HEALTHY_TIME,
+    EpisodeChooser,
+    add_episodes,
+    list_candidates,
+)
 from sightline_investigation.history import Periods
 from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
@@ -136,9 +142,7 @@ def _compare_from_onset(past: Past, question: Question, window: slice, *, ongoin
     report = _compare(past, question, periods)
     recent = past.metrics.time_at(_find_recent(past.metrics, question).start)
     if report.causes and periods.window.start < recent < periods.window.end:
-        left_out = (*periods.left_out, Window(periods.window.start - past.metrics.step, recent))
-        later = replace(periods, window=Window(recent, periods.window.end), onset=None, left_out=left_out)
-        late = _compare(past, question, later)
+        late = _compare(past, question, periods.cut(recent, past.metrics.step))
         if report.causes[0].service not in (cause.service for cause in late.causes) and (late.causes or not ongoing):
             return late
     return report
@@ -267,7 +271,7 @@ def _compare(past: Past, question: Question, periods: Periods) -> Report:
     split = split_periods(metrics, periods)
     window = Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), past.end))
     if not split.before.size:
-        return _give_up(question, window, Gap("baseline", "no healthy time was found before the window"))
+        return _give_up(question, window, NO_HEALTHY_TIME)
     entries = _list_entries(metrics, question)
     asked = entries if question.services else []
     seen = [*find_releases(metrics, split), *find_surges(metrics, split)]
@@ -276,7 +280,7 @@ def _compare(past: Past, question: Question, periods: Periods) -> Report:
     divider = _build_divider(metrics, question, split, suspects)
     min_strength = _SEARCHED_STRENGTH if question.start is None else 1
     division, parts = _divide(divider, question, entries, min_strength)
-    requests = {name: service_details.count_requests(metrics, split, name) for name in metrics.requests}
+    requests = {name: service_details.count_requests(metrics, split, name) for name in metrics.requests if asked}
     is_silent = is_silent_without_stall(asked, periods.silent, requests)
     division = replace(division, is_silent=is_silent, earlier=periods.earlier)
     volumes = Volumes(metrics, split, asked, question.is_alerting)

@@ -8,12 +8,11 @@ from sightline_investigation.losses import describe_loss
 from sightline_investigation.model import Cause, FailedRun, Impact, Loss, Report, Summary, Symptom
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_subject
-from sightline_investigation.ranking import HIGH_ERROR_RATIO
+from sightline_investigation.ranking import HIGH_ERROR_RATIO, is_of_first_cause
 
 _MAX_ITEMS = 2
 """Of symptoms and of losses, each: a part must fit a phone's screen."""
 _MAX_LENGTH = 300
-_MAX_UNEXPLAINED = 0.5
 
 
 def write_headline(report: Report) -> str:
@@ -50,7 +49,7 @@ def split_losses(report: Report) -> tuple[list[Loss], list[Loss]]:
 
 
 def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
-    symptoms = tuple(row for row in report.symptoms if _is_of_first_cause(row, report.causes))
+    symptoms = tuple(row for row in report.symptoms if is_of_first_cause(row, report.causes))
     if run := report.failed_run:
         yield from _describe_run(run, report.window.end)
         symptoms = tuple(row for row in symptoms if row.measure == "errors" or run.reason == "slowness")
@@ -60,13 +59,6 @@ def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
     if not symptoms and not run and not unmeasured:
         yield next(filter(None, map(_describe_drop, report.impact)), "") or _describe_no_symptom(report, alerts)
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
-
-
-def _is_of_first_cause(symptom: Symptom, causes: Sequence[Cause]) -> bool:
-    """Return false for what another cause explains, or nothing does, beside a symptom that the first cause has."""
-    if not causes or causes[0].measure in {None, symptom.measure}:
-        return True
-    return symptom.unexplained <= _MAX_UNEXPLAINED and all(cause.measure != symptom.measure for cause in causes)
 
 
 def _describe_other_outcomes(impact: Impact) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """Answers a question from `duckdb_tables.TABLES`."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from functools import cache, lru_cache
@@ -8,7 +8,7 @@ from typing import Any
 
 from sightline_investigation.actions import add_action
 from sightline_investigation.change_events import list_events, list_nearby, list_suspects
-from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates, span_baseline
+from sightline_investigation.episode_choice import EpisodeChooser, add_episodes, list_candidates
 from sightline_investigation.history import History, Periods
 from sightline_investigation.model import (
     Cause,
@@ -167,7 +167,8 @@ def write_report(comparison: Comparison, question: Question) -> Report:
     """Rank the causes, and add the impact, examples and the timeline."""
     explanation = explain(comparison, question)
     ranking = explanation.ranking
-    causes = tuple(_illustrate(comparison, cause, explanation.findings) for cause in ranking.causes)
+    stores = list_stores(comparison.sample)
+    causes = tuple(_illustrate(comparison, cause, explanation.findings, stores) for cause in ranking.causes)
     periods, baseline = comparison.periods, comparison.coverage.get(False)
     impact = [
         Impact(
@@ -198,7 +199,7 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         verdict=decide(causes, doubts),
         env=comparison.env,
         window=periods.window,
-        baseline=span_baseline(periods, Window(baseline.start, baseline.end)) if baseline else None,
+        baseline=_bound_baseline(comparison),
         onset=onset,
         impact=tuple(replace(row, charts=chart_requests(comparison, row.service)) for row in impact[:_MAX_IMPACTS]),
         causes=causes,
@@ -213,7 +214,16 @@ def write_report(comparison: Comparison, question: Question) -> Report:
     return add_episodes(report, comparison.history, periods)
 
 
-def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding]) -> Cause:
+def _bound_baseline(comparison: Comparison) -> Window | None:
+    """Return the time from the first to the last healthy data before the window."""
+    covered = comparison.coverage.get(False)
+    if covered is None:
+        return None
+    periods = comparison.periods
+    return Window(covered.start, min(covered.end, periods.healthy_end) if periods.left_out else covered.end)
+
+
+def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding], stores: Mapping[str, str]) -> Cause:
     sample, name = comparison.sample, cause.service
     own = {item.change.text: item for item in comparison.evidence if item.change.service == name}
     for finding in findings:
@@ -261,7 +271,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
         client=load.client if load and is_store else "",
         trigger=trigger,
     )
-    return add_action(name_stores(cause, list_stores(sample)), comparison.changes)
+    return add_action(name_stores(cause, stores), comparison.changes)
 
 
 def _list_failures(comparison: Comparison, name: str, own: Iterable[Evidence]) -> list[Evidence]:

@@ -117,7 +117,7 @@ def compare_periods(
     if baseline := coverage.get(False):
         findings += compare_untraced_logs(sample, baseline.seconds, window_s)
         findings += services.compare_traffic(
-            sample, totals, baseline.seconds, window_s, _find_healthy_end(periods), surge_score=surge_score
+            sample, totals, baseline.seconds, window_s, periods.healthy_end, surge_score=surge_score
         )
     is_ongoing = question.symptom == "errors" and not _names_cause(findings)
     if is_ongoing:
@@ -164,10 +164,6 @@ def compare_periods(
         changes,
         restarts=list(find_restarts(sample, window, changes)),
     )
-
-
-def _find_healthy_end(periods: Periods) -> int:
-    return max((part.end for part in periods.healthy), default=periods.window.start)
 
 
 def _prefer_new_routes(findings: Sequence[Finding], periods: Periods) -> list[Finding]:

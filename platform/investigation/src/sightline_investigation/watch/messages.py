@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
-from itertools import islice
 
 from sightline_core.outputs.markdown import flat
 from sightline_core.outputs.times import format_elapsed
@@ -31,7 +30,8 @@ def describe_incident(incident: Incident, now: int, monitor_link: str, news: str
     cause = incident.cause
     summary = summarize(report, [tracked.alert.name for tracked in incident.alerts])
     lines = [f"{label}: {text}" for label, text in summary.parts] if summary else []
-    lines += islice(_list_details(cause, report), 1)
+    if detail := _choose_detail(cause, report):
+        lines.append(detail)
     evidence = [*(_list_evidence(cause, report) if cause else ()), *_list_doubts(report)]
     evidence += [*_list_alerts(incident.alerts, now), *_describe_comparison(report, has_cause=cause is not None)]
     links = [*(_list_links(cause) if cause else []), Link("Details", report.link)]
@@ -128,16 +128,17 @@ def _list_links(cause: Cause) -> Iterator[Link]:
         yield Link("Example trace", cause.trace.link)
 
 
-def _list_details(cause: Cause | None, report: Report) -> Iterator[str]:
-    """Yield what a reader needs after the summary, the most important first."""
-    if cause and cause.trace and cause.trace.error:
-        yield f"Error: {flat(cause.trace.error, _LINE_LENGTH)}"
-    if cause and cause.log and cause.measure != "latency":
-        yield f"Log: {flat(cause.log.message, _LINE_LENGTH)}"
-    if cause and cause.statement and not any(cause.statement[:50] in text for text in (cause.title, cause.action)):
-        yield f"Query: {flat(cause.statement, _LINE_LENGTH)}"
-    if cause is None and report.missing:
-        yield _describe_gaps(report.missing)
+def _choose_detail(cause: Cause | None, report: Report) -> str | None:
+    """Return the line that a reader needs most after the summary."""
+    if cause is None:
+        return _describe_gaps(report.missing) if report.missing else None
+    if cause.trace and cause.trace.error:
+        return f"Error: {flat(cause.trace.error, _LINE_LENGTH)}"
+    if cause.log and cause.measure != "latency":
+        return f"Log: {flat(cause.log.message, _LINE_LENGTH)}"
+    if cause.statement and not any(cause.statement[:50] in text for text in (cause.title, cause.action)):
+        return f"Query: {flat(cause.statement, _LINE_LENGTH)}"
+    return None
 
 
 def _list_evidence(cause: Cause, report: Report) -> Iterator[str]:
