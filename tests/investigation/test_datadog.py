@@ -236,7 +236,7 @@ def test_nothing_is_unchanged_under_an_alert_on_another_metric(backend, by_servi
 def test_a_database_is_named_by_its_peer_tags(backend):
     report = ask(backend, Question(("till",), "peers"))
     (cause,) = report.causes
-    assert (cause.service, cause.kind, cause.statement, cause.share) == ("db2.internal", "database", "update_stock", 1)
+    assert (cause.service, cause.kind, cause.statement, cause.share) == ("db2.internal", "database", "UPDATE stock", 1)
     assert (cause.path, cause.trace.resource) == (("till", "db2.internal"), "UPDATE stock")
     assert "peer tags" not in str(report.missing)
 

@@ -35,6 +35,18 @@ def test_what_is_a_later_fault(report, is_later):
     assert is_later_fault(report, fault(0)) is is_later
 
 
+@table(
+    "tag, is_later",
+    {"the same statement": ("update_stock", False), "another one": ("delete_from_carts", True)},
+)
+def test_a_statement_that_is_still_spelled_as_a_tag_is_recognised(tag, is_later):
+    known = fault(0, statement="UPDATE stock")
+    known = replace(known, causes=(replace(known.causes[0], trace=ExampleSpan("f", "1", "web", "UPDATE stock", 0, 1)),))
+    report = fault(300, statement=tag)
+    report = replace(report, causes=(replace(report.causes[0], trace=None),))
+    assert is_later_fault(report, known) is is_later
+
+
 def test_a_fault_that_was_said_to_have_ended_is_news_when_it_is_back():
     assert is_later_fault(fault(300), fault(0, ended_at=at(60)))
 

@@ -2,6 +2,7 @@
 
 from typing import TYPE_CHECKING
 
+from sightline_datadog.names import normalize_resource
 from sightline_investigation.error_texts import strip_values
 
 if TYPE_CHECKING:
@@ -45,5 +46,13 @@ def _differs(cause: Cause, known: Cause) -> bool:
     triggers = {row.trigger and (row.trigger.subject, row.trigger.value) for row in both}
     signals = {row.changes[0].signal for row in both}
     errors = {strip_values(row.trace.error) for row in both if row.trace and row.trace.error}
-    statements = {row.statement for row in both if row.statement}
-    return any(len(values) > 1 for values in (triggers, signals, errors, statements))
+    return any(len(values) > 1 for values in (triggers, signals, errors)) or _has_other_statement(cause, known)
+
+
+def _has_other_statement(cause: Cause, known: Cause) -> bool:
+    """From trace metrics, a statement is spelled as a tag until its cause has an example."""
+    if not cause.statement or not known.statement:
+        return False
+    tags = {normalize_resource(row.trace.resource) for row in (cause, known) if row.trace}
+    is_respelled = bool(cause.trace) != bool(known.trace) and not tags.isdisjoint({cause.statement, known.statement})
+    return cause.statement != known.statement and not is_respelled

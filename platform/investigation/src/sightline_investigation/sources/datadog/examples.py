@@ -8,6 +8,8 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import quote, urlencode
 
+import duckdb
+
 from sightline_datadog.names import normalize_resource
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_investigation.actions import add_action
@@ -15,6 +17,7 @@ from sightline_investigation.error_texts import CANCELLED, UNFIT, strip_values
 from sightline_investigation.journeys.runs import SERVICE
 from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, FailedRun, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
+from sightline_investigation.spans.calls import STATEMENT
 
 SPANS = Endpoint(SPANS_PATH, "example spans")
 LOGS = Endpoint("/api/v2/logs/events/search", "example logs")
@@ -66,9 +69,10 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     traces = {span.trace_id for span in spans or () if normalize_resource(span.resource) == change.operation}
     errors = Counter(error for error, _ in {(strip_values(span.error), span.trace_id) for span in spans or ()} if error)
 
-    def order(span: ExampleSpan) -> tuple[bool, int, float]:
+    def order(span: ExampleSpan) -> tuple[bool, int, bool, float]:
+        frequency = errors[strip_values(span.error)]
         # The shortest of nested spans is nearest to the origin.
-        return span.trace_id not in traces, -errors[strip_values(span.error)], span.duration_ms
+        return span.trace_id not in traces, -frequency, not _runs_statement(span, cause), span.duration_ms
 
     span = min(spans or (), key=order, default=None)
     search = build_search(
@@ -79,6 +83,8 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     counts = Counter(log.message for log in logs)
     log = max(logs, key=lambda log: (not log.level.startswith("warn"), counts[log.message]), default=None)
     cause = replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
+    if span and _runs_statement(span, cause):
+        cause = replace(cause, statement=_shorten_statement(span.resource))
     if span and re.search(CANCELLED, span.error) and change.unit == "ratio" and change.after < _MAX_CANCELLED:
         api.report("cancelled calls", "trace metrics do not show whether their clients had left")
         cause = replace(cause, confidence="possible")
@@ -86,6 +92,18 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
         api.report("stores", f"the error of {cause.service} is that of a store, which its trace metrics do not show")
         cause = replace(cause, confidence="possible")
     return add_action(cause)
+
+
+def _runs_statement(span: ExampleSpan, cause: Cause) -> bool:
+    """Whether a span has the statement that trace metrics spell as a tag, such as `update_stock`."""
+    return bool(cause.statement) and normalize_resource(span.resource) == cause.statement
+
+
+def _shorten_statement(statement: str) -> str:
+    with duckdb.connect() as connection:
+        sql = f"SELECT {STATEMENT} FROM (SELECT NULL::TEXT AS system, ? AS statement)"  # noqa: S608 - a constant
+        ((shortened,),) = connection.execute(sql, [statement]).fetchall()
+    return str(shortened)
 
 
 def parse_span(item: Any, app: str) -> ExampleSpan:
