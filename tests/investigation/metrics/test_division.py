@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_investigation.metrics.division import measure_rise
+from sightline_investigation.metrics.parts import measure_rise
 from tests.investigation.metrics.builders import SPLIT, calls, divider, release, serves, summarize
 from tests.support.tables import table
 

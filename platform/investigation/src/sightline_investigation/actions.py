@@ -101,7 +101,7 @@ def _describe_end(cause: Cause) -> str | None:
     if undone:
         return f"{ended} {undone} Nothing is left to undo."
     if trigger and trigger.kind not in {"traffic", "restart"}:
-        return f"{ended} Check whether {name_subject(trigger)} is still in effect, and can do that again."
+        return f"{ended} Check whether {name_subject(trigger)} is still in effect, and could cause it again."
     return f"{ended} Find out what happened to {_name(cause)}, so that it does not happen again."
 
 

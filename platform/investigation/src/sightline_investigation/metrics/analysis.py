@@ -28,8 +28,9 @@ from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
 from sightline_investigation.metrics.calls import count_refusals
 from sightline_investigation.metrics.causes import add_trigger, complete_cause
-from sightline_investigation.metrics.division import MEASURES, Divider, Part
-from sightline_investigation.metrics.periods import MIN_BASELINE_POINTS, Past, read_history, split_periods
+from sightline_investigation.metrics.division import Divider
+from sightline_investigation.metrics.parts import MEASURES, Part
+from sightline_investigation.metrics.periods import MIN_BASELINE_POINTS, MetricHistory, read_history, split_periods
 from sightline_investigation.metrics.seen_changes import SEARCHED, find_releases, find_surges, measure_release
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS
@@ -81,7 +82,7 @@ def analyse(metrics: Metrics, question: Question) -> Report:
         reason = "too few complete intervals in the window or before it" if metrics.requests else "none were read"
         window = Window(min(question.start or end - _RECENT_MS[0], end), end)
         return _give_up(question, window, Gap("trace metrics", reason))
-    past = Past(metrics, read_history(metrics, question), end)
+    past = MetricHistory(metrics, read_history(metrics, question), end)
     if question.start is not None:
         return _compare(past, question, past.history.frame(question, past.locate(windows[0])))
     candidates = list_candidates(past.history, question)
@@ -103,7 +104,7 @@ def _give_up(question: Question, window: Window, gap: Gap) -> Report:
     return add_events(Report("unknown", question.env, window, None, missing=(gap,)), question.events)
 
 
-def _guess(past: Past, question: Question, windows: Iterable[slice]) -> Report:
+def _guess(past: MetricHistory, question: Question, windows: Iterable[slice]) -> Report:
     """Return the best report on the windows of changes that are no episode, and on the recent `windows`."""
     silence = _find_silence(past, question)
     if silence and (report := _compare_from_onset(past, question, silence, ongoing=True)).causes:
@@ -133,7 +134,7 @@ def abridge(names: Sequence[str]) -> str:
     return join_names(names, _MAX_NAMED)
 
 
-def _compare_from_onset(past: Past, question: Question, window: slice, *, ongoing: bool = False) -> Report:
+def _compare_from_onset(past: MetricHistory, question: Question, window: slice, *, ongoing: bool = False) -> Report:
     """Return the report with its onset, or that on the recent part of a window that begins with another incident.
 
     The symptom is known to be `ongoing` in the recent part, even if that alone is too short to show its cause.
@@ -156,7 +157,7 @@ def _find_recent(metrics: Metrics, question: Question) -> slice:
     return slice(max(first, 0), max(min(last, metrics.size), 0))
 
 
-def _find_silence(past: Past, question: Question) -> slice | None:
+def _find_silence(past: MetricHistory, question: Question) -> slice | None:
     """Return the time since an alerting service last had a request. How slow it was before is not why it alerts."""
     metrics = past.metrics
     starts = []
@@ -170,7 +171,7 @@ def _find_silence(past: Past, question: Question) -> slice | None:
     return slice(min(starts), metrics.size) if starts else None
 
 
-def _find_rises(past: Past, question: Question, watched: Iterable[Watched]) -> list[slice]:
+def _find_rises(past: MetricHistory, question: Question, watched: Iterable[Watched]) -> list[slice]:
     """Return the windows of clear recent rises: first those of the measure in question, then the clearest."""
     metrics = past.metrics
     candidates = []
@@ -193,7 +194,7 @@ def _find_rises(past: Past, question: Question, watched: Iterable[Watched]) -> l
     ]
 
 
-def _search_changes(past: Past, question: Question) -> Iterator[Report]:
+def _search_changes(past: MetricHistory, question: Question) -> Iterator[Report]:
     """Yield the reports with a cause, for the windows in which any service changed."""
     scope = _find_scope(past.metrics, question.services)
     watched = (Watched(measure, past.metrics.requests[service]) for service in scope for measure in MEASURES)
@@ -266,7 +267,7 @@ def _divide(
     return Division(tuple(symptoms), tuple(shares)), parts
 
 
-def _compare(past: Past, question: Question, periods: Periods) -> Report:
+def _compare(past: MetricHistory, question: Question, periods: Periods) -> Report:
     metrics = past.metrics
     split = split_periods(metrics, periods)
     window = Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), past.end))

@@ -6,7 +6,8 @@ from dataclasses import replace
 import numpy as np
 
 from sightline_investigation.actions import add_action
-from sightline_investigation.metrics.division import Divider, Part
+from sightline_investigation.metrics.division import Divider
+from sightline_investigation.metrics.parts import Part
 from sightline_investigation.metrics.seen_changes import locate_shift
 from sightline_investigation.metrics.series import ENTRIES, INNER, RESOURCE
 from sightline_investigation.metrics.service_details import draw_change, find_tags

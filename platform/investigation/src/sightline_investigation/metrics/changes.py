@@ -6,7 +6,8 @@ from dataclasses import replace
 
 import numpy as np
 
-from sightline_investigation.metrics.division import MEASURES, MIN_EXPLAINED, Divider, Part, describe
+from sightline_investigation.metrics.division import Divider
+from sightline_investigation.metrics.parts import MEASURES, MIN_EXPLAINED, Part, describe
 from sightline_investigation.metrics.series import INNER, Metrics, Split
 from sightline_investigation.metrics.shifts import SUPPORTING_SCORE, compare_counts
 from sightline_investigation.metrics.volume import Volumes

@@ -4,86 +4,28 @@ Totals add up along calls, however often a service is called. So each call takes
 passes it on, and the rest stays with the caller, unless the caller evidently waits for a call.
 """
 
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Sequence
+from dataclasses import replace
 from functools import cache
 
 import numpy as np
 
 from sightline_investigation.change_events import list_changed
 from sightline_investigation.metrics.calls import Call, count_refusals, list_calls, list_statuses
+from sightline_investigation.metrics.parts import MEASURES, MIN_EXPLAINED, Part, Rise, describe, measure_rise, scale
 from sightline_investigation.metrics.seen_changes import locate_shift
 from sightline_investigation.metrics.series import RESOURCE, Metrics, Peer, Series, Split, add_series
-from sightline_investigation.metrics.shifts import MIN_REQUESTS, Shift, compare, compare_counts, find_worst
+from sightline_investigation.metrics.shifts import Shift, compare, compare_counts, find_worst
 from sightline_investigation.metrics.silence import MIN_TIMEOUT_MS, list_silent
-from sightline_investigation.model import Change, ChangeEvent, Kind, Measure, Signal, Unit
+from sightline_investigation.model import Change, ChangeEvent, Measure, Signal, Unit
 from sightline_investigation.triggers import MIN_SURGE, choose_trigger, coincides, is_convincing
 
-MEASURES: tuple[Measure, ...] = ("errors", "latency")
-MIN_EXPLAINED = 0.5
-"""What accounts for this part of an excess explains it: the remainder is within the error of the estimate."""
 _NEARLY_ALL = 0.8  # leaves room for the noise of the other requests
 _MIN_BUSY = 0.5  # of the time of one connection or worker: with less, nothing queues for them
 _STALLED = 3  # a call that takes this many times as long fills pools and workers that were sized for its usual time
 _MIN_HELD = 0.1  # a queue for a pool or workers is rarely more than ten times the time for which they are held
 _MAX_REMAINING = 0.6  # of the calls for each request: the mix of requests varies by less
 _MIN_LOAD = 0.25  # of a callee's calls: fewer additional ones do not overload it
-
-
-@dataclass(frozen=True, slots=True)
-class Part:
-    """A fraction of an excess, which arises at `change.service`. The change's score is its strength.
-
-    Attributes:
-        series: the spans that show it: requests, or calls as their caller measures them.
-        certain: no step on the way to it was a guess.
-        title: says more than the title of the signal.
-    """
-
-    change: Change
-    series: Series
-    fraction: float = 1
-    certain: bool = True
-    kind: Kind = "service"
-    trigger: ChangeEvent | None = None
-    title: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class Rise:
-    """The clearest shift among some requests and their resources, its series, and the excess of them all."""
-
-    shift: Shift
-    series: Series
-    excess: float
-
-
-def measure_rise(whole: Series, resources: Iterable[Series], measure: Measure, split: Split, tolerance: float) -> Rise:
-    """Return the rise of requests, whose `resources` may be unknown."""
-    overall = Rise(shift := compare(whole, measure, split, tolerance), whole, shift.excess)
-    rises = [Rise(shift := compare(part, measure, split, tolerance), part, shift.excess) for part in resources]
-    excess = overall.excess
-    if rises and sum(rise.shift.count for rise in rises) >= overall.shift.count - MIN_REQUESTS:
-        # More requests for a resource that was always slow raise the mean, though nothing became slower.
-        excess = sum(max(rise.excess, 0) for rise in rises)
-    if excess >= MIN_EXPLAINED * overall.excess:
-        rises.append(overall)
-    best = max(rises, key=lambda rise: rise.shift.strength, default=overall)
-    return replace(best, excess=max(excess, best.excess))
-
-
-def describe(service: str, measure: Measure, subject: str, shift: Shift, operation: str = "") -> Change:
-    """Return a shift as a change of `service`, with its strength as the score."""
-    if measure == "errors":
-        text = f"error rate of {subject}"
-        return Change(service, measure, text, shift.before, shift.after, "ratio", shift.strength, operation)
-    text = f"mean latency of {subject}"
-    return Change(service, measure, text, shift.before, shift.after, "ms", shift.strength, operation)
-
-
-def scale(parts: Iterable[Part], factor: float = 1, *, certain: bool = True) -> list[Part]:
-    """Return parts of a part."""
-    return [replace(part, fraction=part.fraction * factor, certain=part.certain and certain) for part in parts]
 
 
 def _has_stopped(change: Change) -> bool:
@@ -269,7 +211,7 @@ class Divider:
         own = self.blame(service, measure)
         if is_in_calls:
             outcome = "fail" if measure == "errors" else "are slow"
-            own = replace(own, title=f"The calls of {service} to a host without a name {outcome}")
+            own = replace(own, title=f"The calls of {service} to an unnamed host {outcome}")
         return found or scale([own], certain=not is_in_calls and not self._is_flooded(service))
 
     def _blame_lost_store(self, service: str) -> list[Part]:

@@ -19,7 +19,7 @@ MIN_BASELINE_POINTS = 6
 
 
 @dataclass(frozen=True, slots=True)
-class Past:
+class MetricHistory:
     """Series with their episodes. `end` is that of the data, which may be within the last interval."""
 
     metrics: Metrics

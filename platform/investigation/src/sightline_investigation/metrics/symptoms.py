@@ -8,16 +8,8 @@ from fnmatch import fnmatchcase
 
 import numpy as np
 
-from sightline_investigation.metrics.division import (
-    MEASURES,
-    MIN_EXPLAINED,
-    Divider,
-    Part,
-    Rise,
-    describe,
-    measure_rise,
-    scale,
-)
+from sightline_investigation.metrics.division import Divider
+from sightline_investigation.metrics.parts import MEASURES, MIN_EXPLAINED, Part, Rise, describe, measure_rise, scale
 from sightline_investigation.metrics.series import (
     ENTRIES,
     PERCENTILE,

@@ -12,6 +12,7 @@ from sightline_investigation.alert_groups import Alert, Group, Symptom, list_kpi
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
 from sightline_investigation.output.phrases import HEADLINES
 from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
+from sightline_investigation.watch.alert_status import find_end, find_start, has_resolved, is_firing, set_status
 from sightline_investigation.watch.faults import is_earlier_fault, is_later_fault, is_same_fault
 from sightline_investigation.watch.messages import describe_end, describe_incident
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Message, QueuedMessage, State, TrackedAlert
@@ -47,7 +48,7 @@ class Tracker:
         for tracked in self._list_tracked():
             listed = groups.get(tracked.key)
             is_back = tracked.status == GONE and listed is not None and listed.fired_at == tracked.fired_at
-            if (tracked.ended_at is None or is_back) and not _has_resolved(tracked, listed):
+            if (tracked.ended_at is None or is_back) and not has_resolved(tracked, listed):
                 known.add(tracked.key)
         new = []
         for key, group in groups.items():
@@ -74,14 +75,14 @@ class Tracker:
         state.pending = [row for row in state.pending if row.key not in groups or not groups[row.key].muted]
         alerts = [*self._list_tracked(), *state.pending]
         # An alert that fires again is tracked anew, since it may have another cause now.
-        latest = {tracked.key: tracked for tracked in sorted(alerts, key=_find_start)}
+        latest = {tracked.key: tracked for tracked in sorted(alerts, key=find_start)}
         for tracked in alerts:
             group = groups.get(tracked.key)
             if latest[tracked.key] is tracked:
-                _set_status(tracked, group, now)
+                set_status(tracked, group, now)
             elif tracked.ended_at is None:
                 tracked.status = OK
-                tracked.ended_at = _find_end(tracked, group, now)
+                tracked.ended_at = find_end(tracked, group, now)
         for _ in range(_MAX_ANALYSES):
             if batch := self._choose_batch(now):
                 self._assign(batch, now)
@@ -275,7 +276,7 @@ class Tracker:
             window = Window(incident.report.window.end, now)
             incident.timeline += self.source.list_deployments(incident.report.env, services, window)
         self.state.incidents.remove(incident)
-        firing = {tracked.key for tracked in incident.alerts if _is_firing(groups.get(tracked.key))}
+        firing = {tracked.key for tracked in incident.alerts if is_firing(groups.get(tracked.key))}
         related = [
             tracked.alert
             for other in self.state.incidents
@@ -298,32 +299,6 @@ def describe_error(error: Exception) -> str:
     if isinstance(error, SightlineError):
         return ": ".join(filter(None, (error.message, error.why)))
     return f"{type(error).__name__}: {error}"
-
-
-def _find_start(tracked: TrackedAlert) -> float:
-    """Return Unix seconds, if possible by the server's clock, since the watcher's may change with a restart."""
-    return tracked.fired_at or tracked.alert.since / 1000
-
-
-def _is_firing(group: GroupState | None) -> bool:
-    return group is not None and group.firing
-
-
-def _set_status(tracked: TrackedAlert, group: GroupState | None, now: int) -> None:
-    tracked.status = group.status if group else GONE
-    if _is_firing(group):
-        tracked.ended_at = None
-    elif tracked.ended_at is None:
-        tracked.ended_at = _find_end(tracked, group, now)
-
-
-def _has_resolved(tracked: TrackedAlert, group: GroupState | None) -> bool:
-    """Whether the server has seen the alert end, even if it fires again by now."""
-    return group is not None and 0 < tracked.fired_at < group.resolved_at
-
-
-def _find_end(tracked: TrackedAlert, group: GroupState | None, now: int) -> int:
-    return min(group.resolved_at * 1000, now) if group and _has_resolved(tracked, group) else now
 
 
 def _may_join(incident: Incident, alert: Alert) -> bool:
