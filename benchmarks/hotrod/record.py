@@ -21,7 +21,8 @@ from system import ENTRY, PROGRAM, System
 
 from sightline_core import atomic_files
 
-INSTANCES = 4
+INSTANCES = 14
+"""They take about a quarter of two cores."""
 
 
 def list_spans(message: dict) -> Iterator[tuple[str, dict]]:

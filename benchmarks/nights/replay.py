@@ -85,7 +85,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=Path, help="written by record.py")
     parser.add_argument("--source", choices=list(POLL_S), help="default: both")
-    parser.add_argument("--verbose", action="store_true", help="print each fault and message, which ends a blind test")
+    parser.add_argument("--verbose", action="store_true", help="print each fault with its messages")
     options = parser.parse_args()
     truth = json.loads((options.folder / "truth.json").read_text())
     if truth["problems"]:
