@@ -1,6 +1,7 @@
 """One pod of the live shop: Flask, requests, psycopg and redis-py with their OpenTelemetry instrumentations."""
 
 import base64
+import contextlib
 import importlib
 import json
 import logging
@@ -151,7 +152,8 @@ def main(settings: dict) -> None:
     for route, handler in pod.routes.items():
         app.add_url_rule(route.split()[1], route, handler, methods=route.split()[:1])
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    waitress.serve(app, host=settings["address"], port=settings["port"], threads=8)
+    with contextlib.closing(pod.pool):
+        waitress.serve(app, host=settings["address"], port=settings["port"], threads=8)
 
 
 if __name__ == "__main__":
