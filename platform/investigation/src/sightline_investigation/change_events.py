@@ -30,6 +30,7 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
         if change.env in {env, ""} and change.ended_at >= window.start - LOOK_BACK_MS
     ]
     changes = []
+    completed = []
     shown = sorted(seen, key=lambda change: change.at)
     known = {
         (change.service, normalize_tag_value(value))
@@ -44,9 +45,12 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
         else:
             reported.remove(report)
             changes.append(_merge(change, report))
+            # An earlier version that serves long after the report runs beside a canary.
+            if change.ended_at <= report.ended_at + REPORT_DELAY_MS:
+                completed.append(changes[-1])
     ordered = sorted([*changes, *reported], key=lambda change: (change.at, change.service, change.name))
     listed = (change for change in ordered if change.at < window.end + REPORT_DELAY_MS)
-    return [_mark_replaced(change, reported) for change in listed]
+    return [_mark_replaced(change, [*reported, *completed]) for change in listed]
 
 
 def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[ChangeEvent]:
