@@ -36,6 +36,10 @@ def failing(error, kind="database"):
         "though its trigger may remain": (
             ["errors"], {"trigger": FLAG, "ended_at": 61_000}, "The fault ended at 00:01:01 UTC. Check whether the f"
         ),
+        "or its traffic may return": (
+            ["latency"], {"trigger": ChangeEvent("traffic", 0, "web"), "ended_at": 61_000},
+            "The fault ended at 00:01:01 UTC. Before the traffic of web rises again, add capacity to x."
+        ),
         "it is read-only": (["errors"], failing("cannot execute INSERT in a read-only transaction"), "Read the error"),
         "a dead cache": (["errors"], failing("ECONNREFUSED", "cache"), "Check whether x is up"),
         "a slow cache": (["latency"], {"kind": "cache"}, "Check the load and the slow commands"),

@@ -124,9 +124,17 @@ def test_without_a_baseline_the_onset_is_around_the_start_of_the_window():
     assert locate([]) == Window(940_000, 1_060_000)
 
 
-def test_traffic_rises_where_requests_begin_to_come_faster():
-    times = [*range(0, 300_000, 2000), *range(300_000, 400_000, 250)]
-    assert locate_rise(times, np.ones(len(times))) == 300_000
+@table(
+    "before",
+    {
+        "steady traffic": range(0, 300_000, 2000),
+        "earlier faults are left out": [*range(-900_000, -600_000, 2000), *range(200_000, 300_000, 2000)],
+        "traffic was a little higher lately": [*range(-9_000_000, 0, 2200), *range(0, 300_000, 1500)],
+    },
+)
+def test_traffic_rises_where_requests_begin_to_come_faster(before):
+    times = [*before, *range(300_000, 400_000, 250)]
+    assert locate_rise(times, np.ones(len(times)), 0.5, 4) == 300_000
 
 
 REPORTED = {"value": "2", "author": "deploy-bot", "commit": "abc1234", "link": "https://git.example.com/c"}
@@ -158,6 +166,16 @@ SEEN = seen("bank", 1000, value="2", previous="1", until=1040)
 def test_a_change_that_is_reported_and_seen_is_listed_once(reports, shown, expected):
     changes = merge_changes(Question(reported_changes=tuple(reports)), [shown], "prod", WINDOW)
     assert [(row.value, row.at // 1000, row.author) for row in changes] == expected
+
+
+@table(
+    "last_request, replaced_by",
+    {"its last request is in the newest interval": (1125, "1"), "it goes on serving beside a canary": (1290, "")},
+)
+def test_a_reported_successor_that_has_just_been_seen_replaces_a_version(last_request, replaced_by):
+    shown = [SEEN, seen("bank", 1100, value="1", previous="2", until=last_request)]
+    question = Question(reported_changes=(change("bank", 1100, value="1"),))
+    assert [row.replaced_by for row in merge_changes(question, shown, "prod", WINDOW)] == [replaced_by, ""]
 
 
 def test_nearby_changes_leave_out_triggers_and_begin_with_the_failing_path():

@@ -100,7 +100,9 @@ def _describe_end(cause: Cause) -> str | None:
     ended = f"The {fault} ended at {format_time(cause.ended_at, beside=cause.ended_at)} UTC."
     if undone:
         return f"{ended} {undone} Nothing is left to undo."
-    if trigger and trigger.kind not in {"traffic", "restart"}:
+    if trigger and trigger.kind == "traffic":
+        return f"{ended} Before the traffic of {trigger.service} rises again, add capacity to {_name(cause)}."
+    if trigger and trigger.kind != "restart":
         return f"{ended} Check whether {name_subject(trigger)} is still in effect, and could cause it again."
     return f"{ended} Find out what happened to {_name(cause)}, so that it does not happen again."
 

@@ -56,12 +56,15 @@ def locate_onset(samples: Samples, window: Window) -> Window:
     return Window(window.start - REPORT_DELAY_MS, window.start + REPORT_DELAY_MS)
 
 
-def locate_rise(times: ArrayLike, counts: ArrayLike) -> int:
-    """Return the time from which requests came faster: where their sum lags most behind an even rate."""
+def locate_rise(times: ArrayLike, counts: ArrayLike, usual: float, now: float) -> int:
+    """Return the most likely time at which the requests a second rose from the `usual` rate to that of `now`.
+
+    There, their sum lags most behind a rate between the two. Times that are left out before it do not move it.
+    """
     at = np.asarray(times)
     sums = np.cumsum(counts) - counts
-    even = (at - at[0]) / max(at[-1] - at[0], 1) * sums[-1]
-    return int(at[(even - sums).argmax()])
+    between = (now - usual) / np.log(now / usual)
+    return int(at[((at - at[0]) / 1000 * between - sums).argmax()])
 
 
 def describe_surge(service: str, at: int, usual: float, now: float) -> ChangeEvent:

@@ -54,7 +54,7 @@ def find_surges(metrics: Metrics, split: Split) -> Iterator[ChangeEvent]:
             continue
         shift = compare_counts(series.hits, seconds, split)
         if shift.credibility and shift.after >= MIN_SURGE * shift.before > 0:
-            at = locate_rise(metrics.start + compared * metrics.step, series.hits[compared])
+            at = locate_rise(metrics.start + compared * metrics.step, series.hits[compared], shift.before, shift.after)
             yield describe_surge(service, at, shift.before, shift.after)
 
 

@@ -115,5 +115,5 @@ def find_surges(
         usual = before / before_s
         now = after / after_s
         if before and now >= MIN_SURGE * usual and score_rates(before, before_s, after, after_s) >= MIN_SCORE:
-            (arrivals,) = sample.rows(_ARRIVALS, service=service)
-            yield describe_surge(service, locate_rise(*arrivals), usual, now)
+            ((times, weights),) = sample.rows(_ARRIVALS, service=service)
+            yield describe_surge(service, locate_rise(times, weights, usual, now), usual, now)
