@@ -5,6 +5,7 @@ from sightline_investigation.model import Cause, Change, ChangeEvent, ExampleSpa
 from tests.support.tables import table
 
 FLAG = ChangeEvent("flag", 0, "jobs", "f")
+EMPTY_POOL = "psycopg_pool.PoolTimeout: couldn't get a connection after 2.00 sec"
 
 
 def tagged(*keys, service="x"):
@@ -24,6 +25,9 @@ def failing(error, kind="database"):
         "it refuses": (["errors"], failing("dial tcp: connect: connection refused"), "Check whether x is up"),
         "it shuts down": (["errors"], failing("FATAL: the database system is shutting down"), "Check whether x is up"),
         "it times out": (["no_answer"], failing("read tcp: i/o timeout"), "Look for locks in x"),
+        "no connection comes": (["no_answer"], failing(EMPTY_POOL), "Check whether x accepts new connections"),
+        "slow statements hold them all": (["no_answer", "latency"], failing(EMPTY_POOL), "Look for locks in x"),
+        "an HTTP client names its pool": (["no_answer"], failing("HTTPConnectionPool: Read timed out"), "Look for"),
         "its users leave": (["errors"], failing("context canceled", "cache"), "Check whether x is blocked"),
         "it names a lock": (["errors"], failing("deadlock detected"), "Find the transaction that holds the lock"),
         "a block is none": (["errors"], failing("could not read block 7"), "Read the error"),

@@ -6,7 +6,15 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import flat
-from sightline_investigation.error_texts import ABORTED, CONNECTION_LIMIT, DISK_FULL, LOCKED, TIMED_OUT, UNREACHABLE
+from sightline_investigation.error_texts import (
+    ABORTED,
+    CONNECTION_LIMIT,
+    DISK_FULL,
+    LOCKED,
+    POOL_EMPTY,
+    TIMED_OUT,
+    UNREACHABLE,
+)
 from sightline_investigation.output.changes import describe_replacement, name_subject
 from sightline_investigation.output.phrases import format_time
 
@@ -35,6 +43,8 @@ _BY_ERROR = {
 }
 _TITLES_BY_ERROR = {DISK_FULL: "The disk of {} is full", CONNECTION_LIMIT: "{} has reached its limit of connections"}
 _MAX_STATEMENT_LENGTH = 300
+_EMPTY_POOL = "Check whether {} accepts new connections and their credentials, and what holds the open ones."
+_UNREACHABLE = "Check whether {} is up, and accepts the connections of its clients."
 _SLOW_CACHE = "Check the load and the slow commands of {}, and the network to it."
 _BY_SIGNAL: dict[Signal, str] = {
     "no_answer": "Check whether {} is running and can be reached.",
@@ -57,7 +67,7 @@ def add_action(cause: Cause, changes: Collection[ChangeEvent] = ()) -> Cause:
         cleared.discard(("version", cause.trigger.value, cause.trigger.service))
     cause = replace(cause, tags=tuple(tag for tag in cause.tags if (tag.key, tag.value, tag.service) not in cleared))
     cause = replace(cause, title=_choose_title(cause))
-    if cause.kind in {"database", "cache"} and (_is_unreachable(cause) or _find_pattern(cause) == CONNECTION_LIMIT):
+    if cause.kind in {"database", "cache"} and _has_no_connection(cause):
         cause = replace(cause, statement="")  # every statement fails alike
     action = _describe_end(cause) or _choose_action(cause)
     if cause.confidence == "possible" and action.startswith(_DISRUPTIVE):
@@ -142,14 +152,24 @@ def _is_unreachable(cause: Cause) -> bool:
     return cause.changes[0].signal == "no_answer" and not re.search(TIMED_OUT, _get_error(cause))
 
 
+def _has_empty_pool(cause: Cause) -> bool:
+    """Whether clients wait for connections, though no slow statements hold them."""
+    is_slow = any(change.signal == "latency" for change in cause.changes)
+    return not is_slow and re.search(POOL_EMPTY, _get_error(cause)) is not None
+
+
+def _has_no_connection(cause: Cause) -> bool:
+    return _is_unreachable(cause) or _has_empty_pool(cause) or _find_pattern(cause) == CONNECTION_LIMIT
+
+
 def _choose_for_store(cause: Cause) -> str:
     name = _name(cause)
     signal = cause.changes[0].signal
     error = _get_error(cause)
     statement = flat(cause.statement, _MAX_STATEMENT_LENGTH)
     waited = f" This statement waited: {statement}" if statement else ""
-    if _is_unreachable(cause):
-        return f"Check whether {name} is up, and accepts the connections of its clients."
+    if _has_no_connection(cause):
+        return (_EMPTY_POOL if _has_empty_pool(cause) else _UNREACHABLE).format(name)
     if re.search(LOCKED, error):
         return f"Find the transaction that holds the lock in {name}, and end it if it is stuck.{waited}"
     gives_up = re.search(TIMED_OUT, error) or re.search(ABORTED, error)

@@ -25,6 +25,11 @@ CONNECTION_LIMIT = (
     "|max_(user_connections|client_conn)|connection limit"
 )
 """The server's limit. A client's pool has other words."""
+POOL_EMPTY = (
+    "(?i)pool ?time|QueuePool limit|pool (has been |is )?exhausted|connection is not available"
+    "|(get|acquiring|obtain) a connection"
+)
+"""A client has waited in vain for a connection of its own pool."""
 UNFIT = "|".join(
     (DISK_FULL, CONNECTION_LIMIT.removeprefix("(?i)"), "read.?only|maxmemory|out of memory|shutting down|starting up")
 )
