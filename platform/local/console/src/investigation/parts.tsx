@@ -110,7 +110,7 @@ export function Advice({ cause, isFirst }: { cause: Verdict; isFirst: boolean })
   return (
     <dl class="pairs advice">
       <Fact name="Confidence">{confidence}</Fact>
-      <Fact name="Ended">{cause.ended_at ? <Time at={cause.ended_at * 1000} /> : null}</Fact>
+      <Fact name="Ended">{cause.ended_at ? <Time at={cause.ended_at} /> : null}</Fact>
       {share !== null && (
         <Fact name="Explains">
           <b>{whole(share)}</b> of the additional {measure === "errors" ? "failures" : "time"}

@@ -62,7 +62,7 @@ export interface Verdict {
   statement: string;
   client: string;
   trigger: ChangeEvent | null;
-  /** When its failures or slowness ended, in Unix seconds. */
+  /** When its failures or slowness ended, in Unix milliseconds. */
   ended_at?: number | null;
 }
 
