@@ -14,6 +14,7 @@ from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_local.web import alert_groups
 from tests.local.datadog_client import Client
+from tests.local.kit import Clock
 from tests.support.tables import table
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:Using unstable operation:UserWarning")]
@@ -108,6 +109,26 @@ def test_a_local_question_gets_the_same_changes_until_now_since_a_later_one_may_
     monkeypatch.setattr(alert_groups, "read_stored", stop)
     for end in (AT - 60, AT + 60):
         assert [change for change in ask(Question(end=end * 1000)) if change.env != "qa"] == EXPECTED
+
+
+def test_a_slow_answer_is_reused_until_a_change_is_reported_or_it_is_20_seconds_old(backend, monkeypatch):
+    clock = Clock(0)
+    read_stored = alert_groups.read_stored
+
+    def read_slowly(*arguments):
+        clock.now += 15
+        return read_stored(*arguments)
+
+    monkeypatch.setattr(alert_groups, "read_stored", read_slowly)
+    investigator = alert_groups.Investigator(backend.backend, clock)
+    first = investigator.investigate(Question())
+    clock.now += 19
+    assert investigator.investigate(Question()) is first
+    monkeypatch.setattr(alert_groups, "find_reported_changes", lambda *_: (ChangeEvent("flag", AT * 1000, "web"),))
+    second = investigator.investigate(Question())
+    assert second is not first
+    clock.now += 21
+    assert investigator.investigate(Question()) is not second
 
 
 @table(

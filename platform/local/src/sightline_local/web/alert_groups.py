@@ -50,6 +50,8 @@ _DURATION = re.compile(r"^trace\.|\.duration\b")
 """The metrics that are known to be in seconds."""
 _REUSE_FACTOR = 5
 """An answer is reused for this many times as long as it took, so that open pages leave time for the intake."""
+_MAX_REUSE_S = 20
+"""An older answer may give an action for a fault that has ended."""
 
 
 def build_symptom(evidence: Mapping[str, Any], queries: Sequence[MetricQuery] = ()) -> Symptom:
@@ -213,6 +215,9 @@ class Investigator:
                     yield own, None if episodes else comparison.periods.onset, _SpanAnalysis(store, comparison)
 
     def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
+        now = self._backend.now_s() * 1000 + 1000
+        # A change that is reported meanwhile may have undone the trigger.
+        key = key, find_reported_changes(self._backend, now, now)
         if (kept := self._answers.get(key)) and kept[0] > self._clock():
             return kept[1]  # without waiting for another question's analysis
         with self._lock:
@@ -225,7 +230,8 @@ class Investigator:
                     raise ApiError(
                         503, "The analysis needs more memory or disk space; choose a shorter range"
                     ) from error
-                self._answers[key] = (self._clock() + _REUSE_FACTOR * (self._clock() - start), result)
+                end = self._clock()
+                self._answers[key] = (end + min(_REUSE_FACTOR * (end - start), _MAX_REUSE_S), result)
             return self._answers[key][1]
 
     def _complete(self, question: Question) -> Question:
