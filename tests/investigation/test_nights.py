@@ -153,6 +153,30 @@ def test_overlapping_faults_have_their_own_causes_and_impacts(overlapping):
     assert "Failed" not in summarize(slow).impact
 
 
+def test_slowness_that_an_outage_has_hidden_keeps_its_cause_when_another_outage_follows():
+    def request(second):
+        if second % 4 == 0:
+            return page(route="POST /pay", error="KeyError" * (second >= 780))
+        return page(query(ms=800 if second >= 560 else 4))
+
+    def add_to_cart(second):
+        error = "TypeError" * (450 <= second < 680)
+        steps = [] if error else [query(ms=800 if second >= 560 else 4) | {"service": "cart"}]
+        added = node("cart", "POST /cart", 5, *steps, error=error)
+        return page(call("web", "cart", added, error=error), route="POST /cart", error=error)
+
+    telemetry = night(request)
+    telemetry.add(
+        lambda second: page(call("web", "cart", node("cart", "GET", 5)), route="GET /cart"), range(START, END)
+    )
+    telemetry.add(add_to_cart, range(START, END))
+    slow = telemetry.ask("web", symptom="latency", events=alert(720))
+    assert (slow.causes[0].service, slow.onset) == ("10.1.2.3:5433", pytest.approx(at(560), abs=4000))
+    assert "Failed" not in summarize(slow).impact
+    failing = telemetry.ask("web", symptom="errors", events=alert(810))
+    assert [cause.service for cause in failing.causes] == ["web", "10.1.2.3:5433"]
+
+
 def test_lost_business_is_not_put_down_to_slowness_while_another_fault_fails_requests(overlapping):
     slow = add_losses(overlapping.ask("web", symptom="latency", events=alert(730)), ["orders"], None, at(900))
     reason = "requests also failed for another reason, so a loss is not this cause's"

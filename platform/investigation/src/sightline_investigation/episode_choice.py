@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from sightline_investigation.actions import add_action
 from sightline_investigation.history import History, Periods
-from sightline_investigation.model import Cause, Episode, Event, Gap, Question, Report
+from sightline_investigation.model import Cause, DegradationKind, Episode, Event, Gap, Question, Report
 from sightline_investigation.output.phrases import describe_episode, format_time
 from sightline_investigation.ranking import MAX_CAUSES, MIN_SCORE
 
@@ -59,7 +59,7 @@ class EpisodeChooser:
     def choose(self, candidates: Iterable[Episode]) -> Periods | None:
         """Return the periods of the first episode that has a cause."""
         for episode in candidates:
-            periods = self._frame(episode)
+            periods = self._frame([episode])
             if causes := self.find_causes(periods, self.question):
                 return self._cut_to_recent(periods, causes[0])
         return None
@@ -75,23 +75,28 @@ class EpisodeChooser:
         names = [row.service for row in self.find_causes(recent, self.question)]
         return recent if names and cause.service not in names else periods
 
-    def _frame(self, episode: Episode) -> Periods:
-        """Return an episode with the causes that it has inherited; without a cause of its own, from their start."""
-        lasting = self.history.list_lasting(episode.start)
+    def _frame(self, episodes: Sequence[Episode]) -> Periods:
+        """Return episodes with the causes that they have inherited; without a cause of their own, from their start."""
+        first = episodes[0]
+        lasting = self.history.list_lasting(first.start)
         if not lasting:
-            return self._frame_until_next([episode], ())
-        periods = self._frame_until_next([episode], self._find_earlier(lasting, episode.start))
+            return self._frame_until_next(episodes, ())
+        periods = self._frame_until_next(episodes, self._find_earlier(lasting, first.start))
         causes = self.find_causes(periods, self.question)
         if not periods.earlier or (causes and _is_news(causes[0])):
             return periods
-        return self._frame_until_next([*lasting, episode], ())
+        alike = [episode for episode in lasting if episode.kinds & first.kinds]
+        return self._frame([*(alike or lasting), *episodes])
 
     def _find_earlier(self, lasting: Sequence[Episode], until: int) -> tuple[Cause, ...]:
         services = self.question.services
         if services:
             services = tuple(dict.fromkeys([*services, *(row.service for e in lasting for row in e.degradations)]))
         question = replace(self.question, services=services, symptom="", route="", percentile=None, slow_ms=None)
-        causes = self.write_causes(self.history.frame_episodes(question, lasting, until), question)
+        periods = self.history.frame_episodes(question, lasting, until)
+        # Their time may include a fault with another symptom, which has ended since.
+        ended = _list_kinds(self.history.list_during(periods.window)) - _list_kinds(lasting)
+        causes = [cause for cause in self.write_causes(periods, question) if cause.measure not in ended]
         return (*causes[:1], *(cause for cause in causes[1:] if (cause.share or 0) >= _MIN_OTHER_SHARE))
 
     def _frame_until_next(self, episodes: Sequence[Episode], earlier: tuple[Cause, ...]) -> Periods:
@@ -103,9 +108,14 @@ class EpisodeChooser:
             return whole
         alone = replace(self.history.frame_episodes(self.question, episodes, following[0]), earlier=earlier)
         own = self.find_causes(alone, self.question)
-        if own and _has_another(self.find_causes(whole, self.question), own[0]):
-            return alone
-        return whole
+        if not own:
+            # If they are only an effect of the earlier causes, the next episode's cause is not theirs either.
+            return alone if earlier else whole
+        return alone if _has_another(self.find_causes(whole, self.question), own[0]) else whole
+
+
+def _list_kinds(episodes: Iterable[Episode]) -> set[DegradationKind]:
+    return {kind for episode in episodes for kind in episode.kinds}
 
 
 def _is_news(cause: Cause) -> bool:
