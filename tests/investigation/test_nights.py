@@ -166,9 +166,7 @@ def test_slowness_that_an_outage_has_hidden_keeps_its_cause_when_another_outage_
         return page(call("web", "cart", added, error=error), route="POST /cart", error=error)
 
     telemetry = night(request)
-    telemetry.add(
-        lambda second: page(call("web", "cart", node("cart", "GET", 5)), route="GET /cart"), range(START, END)
-    )
+    telemetry.add(page(call("web", "cart", node("cart", "GET", 5)), route="GET /cart"), range(START, END))
     telemetry.add(add_to_cart, range(START, END))
     slow = telemetry.ask("web", symptom="latency", events=alert(720))
     assert (slow.causes[0].service, slow.onset) == ("10.1.2.3:5433", pytest.approx(at(560), abs=4000))

@@ -96,6 +96,8 @@ class EpisodeChooser:
         periods = self.history.frame_episodes(question, lasting, until)
         # Their time may include a fault with another symptom, which has ended since.
         ended = _list_kinds(self.history.list_during(periods.window)) - _list_kinds(lasting)
+        if "errors" in ended and _list_kinds(lasting) == {"latency"}:
+            question = replace(question, symptom="latency")
         causes = [cause for cause in self.write_causes(periods, question) if cause.measure not in ended]
         return (*causes[:1], *(cause for cause in causes[1:] if (cause.share or 0) >= _MIN_OTHER_SHARE))
 
