@@ -195,9 +195,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--installation", type=Path, required=True, metavar="DIR", help="where to install pretix")
     parser.add_argument("--port", type=int, default=22000, help="the first of 15 ports (default: %(default)s)")
     parser.add_argument("--rate", type=float, default=1.5, help="visits a second (default: %(default)s)")
-    parser.add_argument(
-        "--baseline", type=float, default=300, metavar="SECONDS", help="the healthy time at the start"
-    )
+    parser.add_argument("--baseline", type=float, default=300, metavar="SECONDS", help="the healthy time at the start")
     parser.add_argument("--tail", type=float, default=90, metavar="SECONDS", help="the time after the last fault")
     parser.add_argument("--faults", type=int, nargs="*", choices=range(1, 13), metavar="NUMBER", help="default: all")
     parser.add_argument("--trial", type=float, metavar="SECONDS", help="the length of each fault and each pause")
