@@ -43,8 +43,6 @@ _BY_ERROR = {
 }
 _TITLES_BY_ERROR = {DISK_FULL: "The disk of {} is full", CONNECTION_LIMIT: "{} has reached its limit of connections"}
 _MAX_STATEMENT_LENGTH = 300
-_EMPTY_POOL = "Check whether {} accepts new connections and their credentials, and what holds the open ones."
-_UNREACHABLE = "Check whether {} is up, and accepts the connections of its clients."
 _SLOW_CACHE = "Check the load and the slow commands of {}, and the network to it."
 _BY_SIGNAL: dict[Signal, str] = {
     "no_answer": "Check whether {} is running and can be reached.",
@@ -162,6 +160,13 @@ def _has_no_connection(cause: Cause) -> bool:
     return _is_unreachable(cause) or _has_empty_pool(cause) or _find_pattern(cause) == CONNECTION_LIMIT
 
 
+def _choose_for_connections(cause: Cause) -> str:
+    name = _name(cause)
+    if _has_empty_pool(cause):
+        return f"Check whether {name} accepts new connections and their credentials, and what holds the open ones."
+    return f"Check whether {name} is up, and accepts the connections of its clients."
+
+
 def _choose_for_store(cause: Cause) -> str:
     name = _name(cause)
     signal = cause.changes[0].signal
@@ -169,7 +174,7 @@ def _choose_for_store(cause: Cause) -> str:
     statement = flat(cause.statement, _MAX_STATEMENT_LENGTH)
     waited = f" This statement waited: {statement}" if statement else ""
     if _has_no_connection(cause):
-        return (_EMPTY_POOL if _has_empty_pool(cause) else _UNREACHABLE).format(name)
+        return _choose_for_connections(cause)
     if re.search(LOCKED, error):
         return f"Find the transaction that holds the lock in {name}, and end it if it is stuck.{waited}"
     gives_up = re.search(TIMED_OUT, error) or re.search(ABORTED, error)

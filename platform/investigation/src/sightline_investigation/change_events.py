@@ -50,7 +50,8 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
                 completed.append(changes[-1])
     ordered = sorted([*changes, *reported], key=lambda change: (change.at, change.service, change.name))
     listed = (change for change in ordered if change.at < window.end + REPORT_DELAY_MS)
-    return [_mark_replaced(change, [*reported, *completed]) for change in listed]
+    successors = [*reported, *completed]
+    return [_mark_replaced(change, successors) for change in listed]
 
 
 def list_suspects(changes: Sequence[ChangeEvent], periods: Periods) -> list[ChangeEvent]:

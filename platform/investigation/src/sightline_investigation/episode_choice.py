@@ -94,9 +94,10 @@ class EpisodeChooser:
             services = tuple(dict.fromkeys([*services, *(row.service for e in lasting for row in e.degradations)]))
         question = replace(self.question, services=services, symptom="", route="", percentile=None, slow_ms=None)
         periods = self.history.frame_episodes(question, lasting, until)
+        own = _collect_kinds(lasting)
         # Their time may include a fault with another symptom, which has ended since.
-        ended = _list_kinds(self.history.list_during(periods.window)) - _list_kinds(lasting)
-        if "errors" in ended and _list_kinds(lasting) == {"latency"}:
+        ended = _collect_kinds(self.history.list_during(periods.window)) - own
+        if "errors" in ended and own == {"latency"}:
             question = replace(question, symptom="latency")
         causes = [cause for cause in self.write_causes(periods, question) if cause.measure not in ended]
         return (*causes[:1], *(cause for cause in causes[1:] if (cause.share or 0) >= _MIN_OTHER_SHARE))
@@ -116,7 +117,7 @@ class EpisodeChooser:
         return alone if _has_another(self.find_causes(whole, self.question), own[0]) else whole
 
 
-def _list_kinds(episodes: Iterable[Episode]) -> set[DegradationKind]:
+def _collect_kinds(episodes: Iterable[Episode]) -> set[DegradationKind]:
     return {kind for episode in episodes for kind in episode.kinds}
 
 

@@ -215,7 +215,7 @@ class Investigator:
                     yield own, None if episodes else comparison.periods.onset, _SpanAnalysis(store, comparison)
 
     def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
-        now = self._backend.now_s() * 1000 + 1000
+        now = self._find_end_of_data()
         # A change that is reported meanwhile may have undone the trigger.
         key = key, find_reported_changes(self._backend, now, now)
         if (kept := self._answers.get(key)) and kept[0] > self._clock():
@@ -234,9 +234,13 @@ class Investigator:
                 self._answers[key] = (end + min(_REUSE_FACTOR * (end - start), _MAX_REUSE_S), result)
             return self._answers[key][1]
 
+    def _find_end_of_data(self) -> int:
+        """Return the end of the current second, in Unix milliseconds."""
+        return self._backend.now_s() * 1000 + 1000
+
     def _complete(self, question: Question) -> Question:
         """Return the question with its end and the reported changes."""
-        now = self._backend.now_s() * 1000 + 1000
+        now = self._find_end_of_data()
         end = min(question.end or now, now)
         alerted = min((event.at for event in question.events), default=end)
         # A later change may have undone the trigger.
