@@ -63,7 +63,8 @@ def test_a_declined_card_shows_its_reason_and_can_be_replaced(front: Front, brow
     assert answer.status_code == 402
     assert 'role="alert"' in answer.text
     assert "it has expired" in answer.text
-    assert "0069" not in answer.text
+    # The token and the style sheet's version are hexadecimal, so they can have any four digits.
+    assert "0069" not in re.sub(r'(name="form_token" value="|shop\.css\?v=)[0-9a-f]+', "", answer.text)
     front.checkout = (201, None)
     assert "Thank you" in browser.send("/checkout", card=CARD).text
 
