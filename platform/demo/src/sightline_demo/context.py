@@ -35,6 +35,7 @@ class RunContext:
         wall: returns Unix seconds.
         deadline: the end of the current step's time limit, by `clock`. Reads are retried until then.
         has_browser: whether journeys could be run.
+        accounts: the variables with the accounts of the shop's customers.
     """
 
     options: Options
@@ -51,6 +52,7 @@ class RunContext:
     load_started: float = 0.0
     deadline: float = 0.0
     has_browser: bool = False
+    accounts: Mapping[str, str] = field(default_factory=dict, repr=False)
     facts: dict[str, Any] = field(default_factory=dict)
 
     @property

@@ -9,6 +9,7 @@ RUN_MARK = "SIGHTLINE_DEMO_RUN"
 """Every process of a run has this variable, by which left-over processes are found."""
 
 _KEPT = frozenset({"SIGHTLINE_CHROMIUM", "SIGHTLINE_DEBUG"})
+_ACCOUNTS = ("SIGHTLINE_ACCOUNTS", "SIGHTLINE_ACCOUNTS_FILE")
 _PROXIES = frozenset({"HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "FTP_PROXY"})
 _TOOLS = ("LOCUST_", "GUNICORN_", "FLASK_", "PLAYWRIGHT_")
 
@@ -34,6 +35,11 @@ def build_environment(environ: Mapping[str, str], run_id: str) -> dict[str, str]
         DISABLE_VARIABLE: "1",  # the demo shows the shop, also in the folder of a project
         RUN_MARK: run_id,
     }
+
+
+def select_accounts(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables with the accounts of the shop's customers, which only the storefront gets."""
+    return {name: environ[name] for name in _ACCOUNTS if name in environ}
 
 
 def require_loopback_addresses(settings: Mapping[str, str]) -> None:

@@ -14,7 +14,7 @@ from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.state_folders import create_state_folder, keep_out_of_git
 from sightline_demo import ports, stack
 from sightline_demo.context import RunContext
-from sightline_demo.environment import build_environment
+from sightline_demo.environment import build_environment, select_accounts
 from sightline_demo.options import Options
 from sightline_demo.supervisor import Supervisor
 
@@ -49,6 +49,7 @@ def open_run(options: Options, console: Console, interrupt: Interrupt) -> Iterat
                 traffic_key=secrets.token_urlsafe(24),
                 clock=time.monotonic,
                 wall=time.time,
+                accounts=select_accounts(os.environ),
             )
     finally:
         Path(stack.redis_socket(run_id)).unlink(missing_ok=True)

@@ -51,7 +51,10 @@ def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
 
 def service_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the environment of a service."""
-    return {**context.env, **_build_settings(context, name)}
+    env = {**context.env, **_build_settings(context, name)}
+    if name == "storefront":
+        env.update(context.accounts)
+    return env
 
 
 def _build_settings(context: RunContext, name: str) -> dict[str, str]:
