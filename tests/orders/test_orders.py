@@ -47,6 +47,15 @@ def test_the_same_request_again_is_the_same_answer(shop: Shop) -> None:
     assert shop.orders.kpis() == ACCEPTED
 
 
+def test_the_order_of_a_cart_is_the_one_that_paid_it(shop: Shop) -> None:
+    shop.buy(card=BROKE)
+    assert shop.orders.client.get("/carts/c1/order").json == {"order": None}
+    paid = shop.buy("k2").json
+    assert paid["cart_id"] == "c1"
+    assert shop.orders.client.get("/carts/c1/order").json == {"order": paid}
+    assert shop.orders.client.get("/carts/c2/order").json == {"order": None}
+
+
 def test_a_key_belongs_to_one_request(shop: Shop) -> None:
     """The same key with another card or another cart is refused, and nothing more is charged."""
     shop.buy()

@@ -6,6 +6,7 @@ import os
 from flask import Flask
 from flask.typing import ResponseReturnValue
 
+from sightline_cart import owners
 from sightline_cart.store import MAX_QUANTITY, SHARED_TABLES, Line, Store
 from sightline_service import body, redis_client, upkeep
 from sightline_service.app import make_app
@@ -34,6 +35,7 @@ def create(settings: ServiceSettings) -> Flask:
     store = Store(database)
     faults = Faults((RENAMED_FIELD,), settings.admin_token)
     app.register_blueprint(faults.blueprint())
+    app.register_blueprint(owners.blueprint(database))
     catalog = settings.peer("catalog")
 
     closer = Consumer(

@@ -77,12 +77,21 @@ def create(settings: ServiceSettings) -> Flask:
             raise not_found(f"order `{order_id}`")
         return _to_json(stored, store)
 
+    @app.get("/carts/<id:cart_id>/order")
+    def show_by_cart(cart_id: str) -> ResponseReturnValue:
+        """Return the accepted or pending order of a cart, or null."""
+        stored = store.by_cart(cart_id)
+        if stored is None:
+            return {"order": None}
+        return {"order": _to_json(stored, store)}
+
     return app
 
 
 def _to_json(order: Order, store: Store) -> dict[str, object]:
     return {
         "id": order.id,
+        "cart_id": order.cart_id,
         "state": order.state,
         "reason": order.reason or None,
         "total": order.total,

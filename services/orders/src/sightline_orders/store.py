@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass, fields, replace
 from sqlalchemy import (
     BigInteger,
     Column,
+    ColumnElement,
     Connection,
     Float,
     ForeignKey,
@@ -133,6 +134,11 @@ class Store:
         """Return the order with this ID; None if there is none."""
         with self.database.read() as connection:
             return _find_order(connection, ORDER.c.id == order_id)
+
+    def by_cart(self, cart_id: str) -> Order | None:
+        """Return the accepted or pending order of a cart; None if there is none."""
+        with self.database.read() as connection:
+            return _find_order(connection, _holds_cart(cart_id))
 
     def by_key(self, key: str, fingerprint: str) -> Order | None:
         """Return the order with this idempotency key; None if there is none.
@@ -277,10 +283,13 @@ def _require_same_request(stored: Order | None, fingerprint: str) -> Order | Non
     return stored
 
 
+def _holds_cart(cart_id: str) -> ColumnElement[bool]:
+    return (ORDER.c.cart_id == cart_id) & ORDER.c.state.in_((PENDING, ACCEPTED))
+
+
 def _require_free(connection: Connection, cart_id: str, besides: str = "") -> None:
     """Raise a problem if the cart is ordered, or being ordered, with another key."""
-    others = (ORDER.c.cart_id == cart_id) & ORDER.c.state.in_((PENDING, ACCEPTED)) & (ORDER.c.id != besides)
-    other = _find_order(connection, others)
+    other = _find_order(connection, _holds_cart(cart_id) & (ORDER.c.id != besides))
     if other is not None and other.state == ACCEPTED:
         raise Problem(409, "cart-closed", "The cart is closed", "It was ordered.", order_id=other.id)
     if other is not None:
