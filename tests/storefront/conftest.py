@@ -11,6 +11,7 @@ from tests.storefront.processes import NAMES, Shop, open_shop
 from tests.support.service import Asked, Peer, Reply, Service, peer, running
 
 MUG = {"id": "mug", "name": "Blue <mug>", "description": "Stoneware & glaze", "price": 990, "currency": "EUR"}
+ORDER = {"id": "o1", "cart_id": "cart-0", "state": "accepted", "total": 1980, "currency": "EUR", "items": []}
 NOT_FOUND: Reply = (404, {"type": "/problems/not-found", "title": "Not found", "status": 404, "detail": "None."})
 PASSWORD = "correct hörse"
 HASH = generate_password_hash(PASSWORD, "pbkdf2:sha256:10")
@@ -24,6 +25,7 @@ class Front:
     service: Service = None  # type: ignore[assignment]  # set as soon as it runs
     behind: Peer = None  # type: ignore[assignment]
     carts: dict[str, dict[str, Any]] = field(default_factory=dict)
+    owners: dict[str, str] = field(default_factory=dict)
     checkout: Reply = (201, None)
 
     def answer(self, asked: Asked) -> Reply:
@@ -33,6 +35,11 @@ class Front:
             return (200, {"products": [MUG]}) if not rest else (200, MUG) if rest[0] == "mug" else NOT_FOUND
         if what == "orders":
             return self._order(asked, rest)
+        if what == "owners":
+            return self._owner(asked, rest[0])
+        if rest[1:] == ["order"]:
+            is_paid = self.carts[rest[0]]["state"] == "ordered"
+            return 200, {"order": ORDER if is_paid else None}
         if not rest:
             made = {"id": f"cart-{len(self.carts)}", "state": "open", "items": [], "total": 0, "currency": "EUR"}
             self.carts[str(made["id"])] = made
@@ -40,10 +47,16 @@ class Front:
         return self._cart(asked, rest)
 
     def _order(self, asked: Asked, rest: list[str]) -> Reply:
-        shown = {"id": "o1", "state": "accepted", "total": 1980, "currency": "EUR", "items": []}
         if asked.method == "POST":
-            return self.checkout if self.checkout[1] is not None else (201, shown)
-        return (200, shown) if rest == ["o1"] else NOT_FOUND
+            return self.checkout if self.checkout[1] is not None else (201, ORDER)
+        return (200, ORDER) if rest == ["o1"] else NOT_FOUND
+
+    def _owner(self, asked: Asked, owned_id: str) -> Reply:
+        if asked.method == "POST":
+            self.owners.setdefault(owned_id, asked.body["name"])
+        elif asked.method == "DELETE":
+            self.owners.pop(owned_id, None)
+        return 200, {"name": self.owners.get(owned_id)}
 
     def _cart(self, asked: Asked, rest: list[str]) -> Reply:
         cart = self.carts.get(rest[0])
@@ -90,7 +103,7 @@ def front(_front: Front) -> Front:
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
     """The whole shop, open; each test buys with carts and keys of its own."""
     folder = tmp_path_factory.mktemp("shop")
-    with open_shop(folder, SIGHTLINE_ACCOUNTS=f"user-17:{HASH}") as opened, opened.start(*NAMES):
+    with open_shop(folder, SIGHTLINE_ACCOUNTS=f"user-17:{HASH} user-18:{HASH}") as opened, opened.start(*NAMES):
         yield opened
 
 

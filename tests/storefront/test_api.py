@@ -27,6 +27,7 @@ def test_an_app_buys(front: Front) -> None:
     order = client.post("/api/checkout", json={"cart_id": cart, "card": "4242"}, headers=KEY)
     assert order.status_code == 201
     assert client.get(f"/api/orders/{order.json['id']}").json == order.json
+    assert "cart_id" not in order.json
     assert front.behind.calls("POST", "/orders")[0].headers["idempotency-key"] == "k1"
 
 

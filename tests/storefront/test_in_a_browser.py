@@ -6,9 +6,12 @@ import pytest
 
 from tests.storefront.conftest import PASSWORD
 from tests.storefront.processes import Shop
+from tests.storefront.test_paying_twice import open_tab
+from tests.storefront.test_shared_browser import pay
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 
+DECLINED = "4000000000009995"
 PAGES = ("/", "/?q=mug", "/products/pot-iron", "/cart", "/checkout", "/account", "/nowhere")
 
 
@@ -70,3 +73,22 @@ def test_signing_in_by_keyboard_is_accessible(shop: Shop, chromium: Any) -> None
             assert page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
             found = axe.run(page)
             assert found.violations_count == 0, found.generate_report()
+
+
+@pytest.mark.known_harm
+def test_every_page_of_a_paid_cart_says_so(shop: Shop, chromium: Any) -> None:
+    """After a declined card and a good one: on Back, on reload, and when an old form is sent again."""
+    with chromium.new_context(base_url=shop.running["storefront"].url) as context:
+        page = context.new_page()
+        put_in_cart(page, shop)
+        page.goto("/checkout")
+        old_form = open_tab(context, "/checkout")
+        pay(page, DECLINED)
+        assert "Nothing was charged" in page.get_by_role("alert").inner_text()
+        pay(page)
+        pay(old_form, DECLINED)
+        assert "This cart has been paid" in old_form.content()
+        for step in (page.go_back, page.reload, page.go_back, page.reload, page.go_back):
+            step()
+            assert "cart has been paid" in page.content()
+        assert page.url.endswith("/cart")

@@ -117,6 +117,7 @@ def test_an_invalid_cart_cookie_is_an_empty_cart(front: Front, browser: Browser,
     browser.client.set_cookie(CART_COOKIE, value)
     assert "Your cart is empty" in browser.get("/cart").text
     assert browser.get("/checkout").status_code == 303
+    assert browser.client.get("/checkout", query_string={"cart": value}).status_code == 303
     assert all(re.fullmatch(r"/carts/[A-Za-z0-9_-]+", call.path) for call in front.behind.asked)
 
 
@@ -151,6 +152,21 @@ def test_an_error_is_a_page_for_a_browser_and_a_problem_for_others(
     assert "Back to the shop" in page.text
     other = front.service.client.open(path, method=method)
     assert (other.status_code, other.mimetype) == (status, "application/problem+json")
+
+
+def test_an_error_page_has_no_backticks(front: Front, browser: Browser) -> None:
+    """What a service puts in backticks is quoted and escaped; the API keeps the text."""
+    problem = {"type": "/problems/not-found", "title": "Not found", "status": 404, "detail": "No `<b>` and no `c`."}
+    front.behind.answer = lambda _: (404, problem)
+    assert "No “&lt;b&gt;” and no “c”." in browser.get("/products/mug").text
+    assert browser.client.get("/api/products/mug").json == problem
+
+
+def test_only_the_style_sheet_is_cached(browser: Browser) -> None:
+    fill(browser)
+    for path in ("/", "/products/mug", "/cart", "/checkout", "/orders/o1", "/api/orders/o1", "/nowhere"):
+        assert browser.get(path).headers["Cache-Control"] == "no-store"
+    assert "max-age" in browser.get("/static/shop.css").headers["Cache-Control"]
 
 
 def test_names_and_search_terms_are_escaped(browser: Browser) -> None:

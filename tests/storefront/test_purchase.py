@@ -6,7 +6,7 @@ import pytest
 
 from sightline_storefront.app import create
 from sightline_storefront.csrf import CART_COOKIE, COOKIE
-from tests.storefront.conftest import Browser, Front
+from tests.storefront.conftest import ORDER, Browser, Front
 from tests.storefront.test_pages import CARD, fill
 from tests.support.service import Asked, Reply, running
 
@@ -28,6 +28,32 @@ def test_the_page_of_a_pending_order_reloads(front: Front, browser: Browser, mon
     fill(browser)
     assert browser.send("/checkout", card=CARD).headers["Refresh"] == "2"
     assert front.carts["cart-0"]["state"] == "open"
+
+
+def test_a_declined_order_names_the_order_that_paid_its_cart(front: Front, browser: Browser) -> None:
+    declined = ORDER | {"id": "o2", "state": "rejected"}
+    front.behind.answer = lambda asked: (200, declined) if asked.path == "/orders/o2" else front.answer(asked)
+    fill(browser)
+    assert "Nothing was charged" in browser.get("/orders/o2").text
+    browser.get("/checkout")
+    browser.send("/checkout", card=CARD)
+    assert 'has been paid with <a href="/orders/o1">' in browser.get("/orders/o2").text
+    assert "Nothing was charged" not in browser.page
+
+
+def test_a_refusal_is_not_shown_while_its_cart_is_being_paid(front: Front, browser: Browser) -> None:
+    front.checkout = (402, {"type": "/problems/card-declined"})
+    fill(browser)
+    refusal = browser.send("/checkout", card=CARD).request.full_path
+    pending = {"order": ORDER | {"state": "pending"}}
+    front.behind.answer = lambda asked: (200, pending) if asked.path.endswith("/order") else front.answer(asked)
+    assert "This cart is being paid" in browser.get(refusal).text
+
+
+def test_a_link_cannot_offer_another_browsers_cart(front: Front, browser: Browser) -> None:
+    fill(Browser(front))
+    fill(browser)
+    assert browser.get("/checkout?cart=cart-0&refusal=card").location == "/cart"
 
 
 def test_the_order_is_shown_if_its_cart_cannot_be_closed(front: Front, browser: Browser) -> None:

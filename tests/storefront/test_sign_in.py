@@ -3,6 +3,7 @@
 import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 import pytest
 from flask import Flask
@@ -19,13 +20,11 @@ OTHER_HASH = generate_password_hash("another", "pbkdf2:sha256:10")
 
 
 @pytest.fixture
-def store(tmp_path, monkeypatch):
+def store(front, tmp_path, monkeypatch):
     """A storefront with two accounts, behind one proxy."""
     monkeypatch.setenv("SIGHTLINE_ACCOUNTS", f"user-17:{HASH}\nuser-18:{OTHER_HASH}")
     monkeypatch.setenv("SIGHTLINE_PROXIES", "1")
-    with running(
-        "storefront", create, tmp_path, peers=dict.fromkeys(("catalog", "cart", "orders"), "http://127.0.0.1:9")
-    ) as service:
+    with running("storefront", create, tmp_path, peers=front.service.settings.peers) as service:
         yield Front(service)
 
 
@@ -43,6 +42,14 @@ def test_a_customer_signs_in_and_out(store):
     assert all(word in answer.history[0].headers["Set-Cookie"] for word in ("HttpOnly", "Secure", "SameSite=Lax"))
     assert "signed in as" not in browser.send("/account/sign-out").text
     assert browser.client.get_cookie(COOKIE) is None
+
+
+def test_a_sign_out_that_cannot_end_the_session_says_so(front, store):
+    """The cookie stays, so that the customer can try again."""
+    browser, _ = sign_in(store, "user-17", PASSWORD)
+    front.behind.answer = lambda _: (503, {"type": "/problems/unavailable", "title": "Unavailable", "status": 503})
+    assert browser.send("/account/sign-out").status_code == 503
+    assert browser.client.get_cookie(COOKIE) is not None
 
 
 def test_an_unknown_name_cannot_be_told_from_a_wrong_password(store, monkeypatch):
@@ -75,21 +82,24 @@ def test_there_is_no_default_account(browser):
 def test_only_a_genuine_and_fresh_cookie_counts():
     """A cookie ends with its time and with its password, and cannot be changed."""
     app = Flask(__name__)
+    names = {}
+    owners = SimpleNamespace(claim=names.setdefault, find=names.get)
 
     def find(cookie, hashed=HASH, now=0):
         with app.test_request_context(headers={"Cookie": f"{COOKIE}={cookie}"}):
-            return SignIn({"user-17": hashed, "user-18": hashed}, sign, clock=lambda: now).find_customer()
+            return SignIn({"user-17": hashed, "user-18": hashed}, sign, owners, clock=lambda: now).find_customer()
 
     def sign(text):
         return text.encode().hex()
 
     with app.test_request_context():
-        answer = SignIn({"user-17": HASH}, sign, clock=lambda: 0).remember(app.response_class(), "user-17")
+        answer = SignIn({"user-17": HASH}, sign, owners, clock=lambda: 0).remember(app.response_class(), "user-17")
     cookie = answer.headers["Set-Cookie"].partition(";")[0].partition("=")[2]
     assert find(cookie, now=LIFETIME_S - 1) == "user-17"
-    assert find(cookie, now=LIFETIME_S) == find(cookie, OTHER_HASH) == ""
+    assert find(cookie, now=LIFETIME_S) is None
+    assert find(cookie, OTHER_HASH) is None
     for changed in (cookie.replace("user-17", "user-18"), cookie.replace("|", "|9", 1), "user-17", "||", "é|x|"):
-        assert find(changed) == ""
+        assert find(changed) is None
 
 
 def test_attempts_cannot_take_all_threads(store, monkeypatch):
@@ -134,7 +144,7 @@ def test_the_forwarded_address_counts_only_behind_a_proxy():
     """By default, a client cannot choose the address in the log."""
     sent = {"headers": {"X-Forwarded-For": "192.0.2.1"}, "environ_base": {"REMOTE_ADDR": "203.0.113.7"}}
     with Flask(__name__).test_request_context(**sent):
-        assert SignIn({}, str)._find_address() == "203.0.113.7"
+        assert SignIn({}, str, None)._find_address() == "203.0.113.7"
 
 
 @pytest.mark.parametrize(

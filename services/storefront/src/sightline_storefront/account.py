@@ -6,10 +6,11 @@ from flask import Blueprint, Response, make_response, redirect, render_template,
 
 from sightline_service.body import is_id
 from sightline_service.problems import Problem
+from sightline_storefront import csrf
+from sightline_storefront.purchase import find_cart
 
 if TYPE_CHECKING:
-    from sightline_storefront.csrf import Forms
-    from sightline_storefront.service_client import Shop
+    from sightline_storefront.service_client import Owners, Shop
     from sightline_storefront.sign_in import SignIn
 
 ORDERS_COOKIE = "shop_orders"
@@ -31,7 +32,7 @@ def remember_order(response: Response, order_id: str) -> Response:
 
 
 def _find_orders(shop: Shop) -> list[dict[str, Any]]:
-    """Return the orders of the cookie that exist, newest first."""
+    """Return the orders of the cookie that exist and are not another customer's, newest first."""
     orders = []
     for order_id in _read_order_ids():
         try:
@@ -43,12 +44,28 @@ def _find_orders(shop: Shop) -> list[dict[str, Any]]:
 
 
 def _read_order_ids() -> list[str]:
-    # The cookie needs no signature: whoever knows the ID of an order can open its page anyway.
+    # The cookie needs no signature: it shows only orders whose pages this browser can open anyway.
     given = request.cookies.get(ORDERS_COOKIE, "").split(_SEPARATOR)
     return list(dict.fromkeys(filter(is_id, given)))[:MAX_ORDERS]
 
 
-def blueprint(shop: Shop, forms: Forms, sign_in: SignIn) -> Blueprint:
+def _claim_purchases(shop: Shop, owners: Owners, name: str) -> None:
+    """Give a customer the cart and the orders that the browser has as a guest."""
+    cart = find_cart(shop, csrf.read_cart_id())
+    if cart is not None:
+        owners.claim(cart["id"], name)
+    for order in _find_orders(shop):
+        owners.claim(order["cart_id"], name)
+
+
+def _forget_purchases(response: Response) -> Response:
+    """Remove the browser's orders and cart, and let its forms expire."""
+    for cookie in (ORDERS_COOKIE, csrf.CART_COOKIE, csrf.COOKIE):
+        response.delete_cookie(cookie, httponly=True, samesite="Lax")
+    return response
+
+
+def blueprint(shop: Shop, forms: csrf.Forms, sign_in: SignIn, owners: Owners) -> Blueprint:
     """Return the routes. Without accounts, there is only the page."""
     pages = Blueprint("account", __name__)
     pages.after_request(forms.keep)
@@ -57,12 +74,12 @@ def blueprint(shop: Shop, forms: Forms, sign_in: SignIn) -> Blueprint:
         page = render_template(
             "account.html",
             orders=_find_orders(shop),
-            customer="" if error else sign_in.find_customer(),
+            customer=None if error else sign_in.find_customer(),
             offers_sign_in=sign_in.is_offered,
             error=error,
             name=name,
         )
-        return make_response(page, status, {"Cache-Control": "no-store"})
+        return make_response(page, status)
 
     def go_back() -> Response:
         return make_response(redirect(url_for("account.account"), 303))
@@ -79,11 +96,18 @@ def blueprint(shop: Shop, forms: Forms, sign_in: SignIn) -> Blueprint:
         forms.check()
         name = request.form.get("name", "").strip().lower()[:100]
         outcome = sign_in.attempt(name, request.form.get("password", ""))
-        return sign_in.remember(go_back(), name) if outcome == "success" else show(*_REFUSALS[outcome], name)
+        if outcome != "success":
+            return show(*_REFUSALS[outcome], name)
+        response = go_back()
+        if sign_in.find_customer() in {None, name}:
+            _claim_purchases(shop, owners, name)
+        else:
+            _forget_purchases(response)
+        return sign_in.remember(response, name)
 
     @pages.post("/account/sign-out")
     def leave() -> Response:
         forms.check()
-        return sign_in.forget(go_back())
+        return sign_in.forget(_forget_purchases(go_back()))
 
     return pages

@@ -1,6 +1,6 @@
 """The JSON API of the storefront."""
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, request
 from flask.typing import ResponseReturnValue
@@ -51,10 +51,15 @@ def blueprint(shop: Shop) -> Blueprint:
     def checkout() -> ResponseReturnValue:
         key = body.idempotency_key()
         given = body.json_object("cart_id", "card")
-        return shop.checkout(given.get("cart_id"), given.get("card"), key), 201
+        return _hide_cart(shop.checkout(given.get("cart_id"), given.get("card"), key)), 201
 
     @api.get("/orders/<id:order_id>")
     def order(order_id: str) -> ResponseReturnValue:
-        return shop.order(order_id)
+        return _hide_cart(shop.order(order_id))
 
     return api
+
+
+def _hide_cart(order: dict[str, Any]) -> dict[str, Any]:
+    # Whoever is given the link to a guest's order must not be able to change their cart.
+    return {name: value for name, value in order.items() if name != "cart_id"}

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -11,16 +12,26 @@ from flask.typing import ResponseReturnValue
 from sightline_service.problems import Problem
 from sightline_storefront.account import remember_order
 from sightline_storefront.csrf import Forms, read_cart_id, read_total, remember_cart
-from sightline_storefront.purchase import add_item, find_cart, find_open_cart, pay_cart
+from sightline_storefront.purchase import add_item, find_cart, find_open_cart, find_order_of_cart, pay_cart
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
+    from sightline_storefront.access import Access
     from sightline_storefront.service_client import Shop
 
+_DECLINED = "Your bank declined this card: {}. Nothing was charged; please try another one."
+_REFUSALS = {
+    "insufficient_funds": (402, _DECLINED.format("there is not enough money")),
+    "expired_card": (402, _DECLINED.format("it has expired")),
+    "card-declined": (402, _DECLINED.format("it gave no reason")),
+    "card": (422, "This is not a card number. Please check it."),
+    "cart-changed": (409, "Your cart has changed. Check the new total."),
+}
+"""The status and text of the checkout page, by the reason, member or kind of the problem that refused the payment."""
 _log = get_logger(__name__)
 
 
-def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closure per page
+def blueprint(shop: Shop, forms: Forms, access: Access) -> Blueprint:  # noqa: C901 - one closure per page
     """Return the routes of the pages."""
     pages = Blueprint("pages", __name__, static_folder="static", static_url_path="/static")
     style = (Path(__file__).parent / "static/shop.css").read_bytes()
@@ -28,6 +39,7 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
     pages.after_request(forms.keep)
     pages.add_app_template_filter(money, "money")
     pages.add_app_template_filter(picture, "picture")
+    pages.add_app_template_filter(replace_backticks, "replace_backticks")
 
     @pages.app_context_processor
     def helpers() -> dict[str, Any]:
@@ -46,7 +58,8 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
 
     @pages.get("/cart")
     def cart() -> ResponseReturnValue:
-        return render_template("cart.html", cart=find_open_cart(shop, read_cart_id()))
+        cart = find_open_cart(shop, read_cart_id()) or find_cart(shop, read_cart_id())
+        return render_template("cart.html", cart=cart)
 
     @pages.post("/cart/items")
     def add() -> ResponseReturnValue:
@@ -54,6 +67,7 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
         quantity = request.form.get("quantity", "1")
         parsed_quantity = int(quantity) if quantity.isascii() and quantity.isdigit() and len(quantity) < 4 else quantity
         cart_id = add_item(shop, read_cart_id(), request.form.get("product_id", ""), parsed_quantity)
+        access.claim(cart_id)
         _log.info("customer added a product", product=request.form.get("product_id", "")[:64])
         return remember_cart(make_response(redirect(url_for("pages.cart"), 303)), cart_id)
 
@@ -67,10 +81,7 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
 
     @pages.get("/checkout")
     def checkout() -> ResponseReturnValue:
-        cart = find_open_cart(shop, read_cart_id())
-        if not cart or not cart["items"]:
-            return redirect(url_for("pages.cart"), 303)
-        return render_template("checkout.html", cart=cart, error="")
+        return _show_checkout(shop)
 
     @pages.post("/checkout")
     def pay() -> ResponseReturnValue:
@@ -79,6 +90,7 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
         cart = find_cart(shop, read_cart_id())
         if not cart:
             return redirect(url_for("pages.cart"), 303)
+        access.claim(cart["id"])
         try:
             # The key depends on the cart and the card, so that pressing the button twice places one order.
             card = request.form.get("card", "")
@@ -87,9 +99,9 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
         except Problem as problem:
             if problem.status not in {402, 422} and problem.kind != "cart-changed":
                 raise
-            error = _describe_refusal(problem)
             _log.info("checkout refused", problem=problem.kind, reason=str(problem.extra.get("reason", "")))
-            return render_template("checkout.html", cart=cart, error=error), problem.status
+            # A redirect, so that Back and reload ask how the cart stands now, without sending the card again.
+            return redirect(url_for("pages.checkout", cart=cart["id"], refusal=_name_refusal(problem)), 303)
         _log.info("customer placed an order", order=order["id"])
         # The cookie stays: it leads to the items that another tab has added meanwhile.
         return remember_order(make_response(redirect(url_for("pages.order", order_id=order["id"]), 303)), order["id"])
@@ -97,9 +109,28 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
     @pages.get("/orders/<id:order_id>")
     def order(order_id: str) -> ResponseReturnValue:
         details = shop.order(order_id)
-        return render_template("order.html", order=details), {"Refresh": "2"} if details["state"] == "pending" else {}
+        retry = None
+        if details["state"] in {"rejected", "failed"}:
+            retry = shop.order_of_cart(details["cart_id"])
+        page = render_template("order.html", order=details, retry=retry)
+        return page, {"Refresh": "2"} if details["state"] == "pending" else {}
 
     return pages
+
+
+def _show_checkout(shop: Shop) -> ResponseReturnValue:
+    """Show the form, with the refusal of the cart that the URL names, or say that the cart has been paid."""
+    cart = find_open_cart(shop, read_cart_id())
+    refused_id = request.args.get("cart")
+    if cart and cart["items"] and refused_id is None:
+        return render_template("checkout.html", cart=cart, error=None)
+    order = find_order_of_cart(shop, refused_id or read_cart_id())
+    if order is not None:
+        return render_template("paid.html", order=order)
+    if not cart or not cart["items"] or cart["id"] != refused_id:
+        return redirect(url_for("pages.cart"), 303)
+    status, error = _REFUSALS.get(request.args.get("refusal", ""), (422, "Please try again."))
+    return render_template("checkout.html", cart=cart, error=error), status
 
 
 def show_problem(problem: Problem) -> Response:
@@ -113,12 +144,16 @@ def money(amount: int, currency: str) -> str:
     return f"{amount // 100}.{amount % 100:02d} {currency}"
 
 
-def _describe_refusal(problem: Problem) -> str:
-    if problem.status == 402:
-        why = {"insufficient_funds": "there is not enough money", "expired_card": "it has expired"}
-        reason = why.get(str(problem.extra.get("reason")), "it gave no reason")
-        return f"Your bank declined this card: {reason}. Nothing was charged; please try another one."
-    return "This is not a card number. Please check it." if problem.extra.get("member") == "card" else problem.detail
+def replace_backticks(text: str) -> str:
+    """Return the text of a problem with quotation marks around the names that it has in backticks."""
+    return re.sub(r"`([^`]*)`", r"“\1”", text)
+
+
+def _name_refusal(problem: Problem) -> str:
+    for name in (problem.extra.get("reason"), problem.extra.get("member")):
+        if name in _REFUSALS:
+            return str(name)
+    return problem.kind
 
 
 def picture(name: str) -> str:

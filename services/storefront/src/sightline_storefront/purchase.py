@@ -3,6 +3,7 @@
 import time
 from typing import TYPE_CHECKING, Any
 
+from sightline_service.body import is_id
 from sightline_service.problems import Problem
 from sightline_telemetry import HttpClientError, get_logger
 
@@ -33,6 +34,13 @@ def find_open_cart(shop: Shop, cart_id: str) -> dict[str, Any] | None:
     while cart and cart["state"] != "open":
         cart = find_cart(shop, cart.get("next_cart_id", ""))
     return cart
+
+
+def find_order_of_cart(shop: Shop, cart_id: str) -> dict[str, Any] | None:
+    """Return the accepted or pending order of a cart; None if there is none, or the cart is unknown."""
+    if not is_id(cart_id) or find_cart(shop, cart_id) is None:
+        return None
+    return shop.order_of_cart(cart_id)
 
 
 def add_item(shop: Shop, cart_id: str, product_id: str, quantity: object) -> str:

@@ -1,15 +1,17 @@
-"""Signs customers in and out with a signed cookie, and logs each attempt with Datadog's standard attributes.
+"""Signs customers in and out, and logs each attempt with Datadog's standard attributes.
 
+A session is a signed cookie, which counts only while the cart service has its record.
 Names and password hashes come from `SIGHTLINE_ACCOUNTS`. There are no accounts by default.
 """
 
 import hmac
 import ipaddress
 import re
+import secrets
 import threading
 import time
 from collections.abc import Callable, Mapping
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from flask import Response, request
 from werkzeug.security import check_password_hash
@@ -17,6 +19,9 @@ from werkzeug.security import check_password_hash
 from sightline_core.errors import SightlineError
 from sightline_telemetry import get_logger, scrub
 from sightline_telemetry.secret_variables import read_secret
+
+if TYPE_CHECKING:
+    from sightline_storefront.service_client import Owners
 
 COOKIE = "shop_customer"
 LIFETIME_S = 12 * 3600
@@ -37,11 +42,13 @@ class SignIn:
         self,
         accounts: Mapping[str, str],
         sign: Callable[[str], str],
+        owners: Owners,
         proxies: int = 0,
         clock: Callable[[], float] = time.time,
     ) -> None:
         self._accounts = accounts
         self._sign = sign
+        self._owners = owners
         self._proxies = proxies
         self._clock = clock
         self._slots = threading.Semaphore(MAX_CONCURRENT_ATTEMPTS)
@@ -75,8 +82,10 @@ class SignIn:
         return outcome
 
     def remember(self, response: Response, name: str) -> Response:
-        """Set the cookie of a customer who has signed in."""
-        value = self._make_cookie(name, str(int(self._clock()) + LIFETIME_S))
+        """Start the session of a customer who has signed in, in place of the browser's earlier one."""
+        self._end_session()
+        value = self._make_cookie(name, str(int(self._clock()) + LIFETIME_S), secrets.token_hex(16))
+        self._owners.claim(self._derive_session_id(value), name)
         # Some proxies append their own scheme to that of the browser.
         scheme = request.headers.get("X-Forwarded-Proto", "").partition(",")[0].strip().lower()
         secure = request.is_secure or (self._proxies > 0 and scheme == "https")
@@ -84,22 +93,34 @@ class SignIn:
         return response
 
     def forget(self, response: Response) -> Response:
-        """Remove the cookie."""
+        """End the session, also for copies of its cookie, and remove the cookie."""
+        self._end_session()
         response.delete_cookie(COOKIE, httponly=True, samesite="Lax")
         return response
 
-    def find_customer(self) -> str:
-        """Return the name of the customer who is signed in; empty if there is none."""
+    def find_customer(self) -> str | None:
+        """Return the name of the customer who is signed in; None if there is none."""
         given = request.cookies.get(COOKIE, "")
         name, _, rest = given.partition("|")
-        expires = rest.partition("|")[0]
-        genuine = hmac.compare_digest(self._make_cookie(name, expires).encode(), given.encode())
-        return name if genuine and name in self._accounts and self._clock() < int(expires) else ""
+        expires, _, rest = rest.partition("|")
+        nonce = rest.partition("|")[0]
+        genuine = hmac.compare_digest(self._make_cookie(name, expires, nonce).encode(), given.encode())
+        if not genuine or name not in self._accounts or self._clock() >= int(expires):
+            return None
+        return self._owners.find(self._derive_session_id(given))
 
-    def _make_cookie(self, name: str, expires: str) -> str:
+    def _end_session(self) -> None:
+        if COOKIE in request.cookies:
+            self._owners.release(self._derive_session_id(request.cookies[COOKIE]))
+
+    def _derive_session_id(self, cookie: str) -> str:
+        # Not the cookie itself, because the ID is part of a URL, which logs and traces show.
+        return self._sign(f"session:{cookie}")
+
+    def _make_cookie(self, name: str, expires: str, nonce: str) -> str:
         # With the hash in the signature, a new password ends all sessions, and the service's key alone forges none.
-        signature = self._sign(f"customer:{name}:{expires}:{self._accounts.get(name, '')}")
-        return f"{name}|{expires}|{signature}"
+        signature = self._sign(f"customer:{name}:{expires}:{nonce}:{self._accounts.get(name, '')}")
+        return f"{name}|{expires}|{nonce}|{signature}"
 
     def _find_address(self) -> str:
         # Each proxy appends its client. Anything before those entries was written by the client.
