@@ -31,6 +31,7 @@ class Span:
     attributes: dict[str, Any]
     links: tuple[tuple[str, str], ...] = ()
     events: tuple[str, ...] = ()
+    type: str | None = None
 
 
 @dataclass
@@ -205,4 +206,5 @@ def _datadog(traces: list[list[dict[str, Any]]]) -> Iterator[Span]:
                 bool(span.get("error")),
                 {**meta, **(span.get("metrics") or {})},
                 tuple((link["trace_id"], link["span_id"]) for link in links),
+                type=span.get("type") or None,
             )

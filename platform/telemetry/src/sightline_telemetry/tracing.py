@@ -14,6 +14,22 @@ if TYPE_CHECKING:
 Kind = Literal["internal", "server", "client", "producer", "consumer"]
 AttributeValue = str | bool | int | float
 Attributes = Mapping[str, AttributeValue]
+TEMPLATE_LIBRARIES = frozenset({"jinja2", "django"})
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """Work inside a request or task that the tracers' integrations leave out, such as opening a connection.
+
+    `attributes` have OpenTelemetry's names, and are read when the step ends. `template` is the name of the one that
+    it renders. Without `shows_errors`, its span has only the type of an error.
+    """
+
+    name: str
+    kind: Kind
+    attributes: dict[str, AttributeValue]
+    template: str | None = None
+    shows_errors: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +77,14 @@ class Tracing(Protocol):
         links: Sequence[RemoteContext] = (),
     ) -> AbstractContextManager[SpanHandle]:
         """Run the block in a new span, a child of `parent` or of the current span."""
+        ...
+
+    def wants_step(self, library: str) -> bool:
+        """Whether a step of `library` needs a span: one is open, the library is on, and no integration traces it."""
+        ...
+
+    def step(self, step: Step) -> AbstractContextManager[None]:
+        """Run the block in the span of a step that the tracer wants."""
         ...
 
     def current(self) -> SpanHandle | None:

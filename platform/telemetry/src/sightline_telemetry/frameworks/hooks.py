@@ -9,7 +9,16 @@ from wrapt import register_post_import_hook
 
 from sightline_telemetry import _callers, logs
 from sightline_telemetry._compatibility import tolerate
-from sightline_telemetry.frameworks import _http_clients, _test_clients, _threads, jobs, web
+from sightline_telemetry.frameworks import (
+    _connections,
+    _http_clients,
+    _smtp,
+    _templates,
+    _test_clients,
+    _threads,
+    jobs,
+    web,
+)
 from sightline_telemetry.frameworks.patches import Active, around
 
 # A function that runs for each request: its module, class and name, and the protocol of the app.
@@ -43,6 +52,15 @@ def install(active: Active) -> None:
         "httpcore": _http_clients.patch_httpcore,
         "httpcore2": _http_clients.patch_httpcore,
         "aiohttp": _http_clients.patch_aiohttp,
+        "jinja2": _templates.patch_jinja,
+        "django.template.base": _templates.patch_django,
+        "psycopg": _connections.patch_psycopg,
+        "psycopg2": _connections.patch_psycopg2,
+        "asyncpg.connect_utils": _connections.patch_asyncpg,
+        "MySQLdb.connections": _connections.patch_mysqlclient,
+        "pymysql.connections": _connections.patch_pymysql,
+        "sqlite3": _connections.patch_sqlite,
+        "smtplib": _smtp.patch_smtplib,
         **{server[0]: partial(_warn_without_app, *server[1:]) for server in _SERVERS},
     }
     for name, hook in hooks.items():

@@ -1,8 +1,11 @@
 """Wraps functions of other libraries, and declares what the wrappers need."""
 
 import functools
+import inspect
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol
+
+from wrapt import FunctionWrapper
 
 from sightline_telemetry.http_client import TokenSource
 from sightline_telemetry.request import Reporter
@@ -54,3 +57,26 @@ def around(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:
         setattr(owner, name, call)
 
     return install
+
+
+def beneath_tracers(owner: Any, name: str, wrapper: Callable[..., Any], async_wrapper: Callable[..., Any]) -> None:
+    """Wrap a function, method or class method as `around` does; a coroutine function by `async_wrapper`.
+
+    The wrapper goes inside those of the tracers. So it sees their spans, whichever came first, and OpenTelemetry
+    still finds its own wrapper to remove it.
+    """
+    found = vars(owner)[name]
+    while isinstance(found, FunctionWrapper):
+        owner = found
+        name = "__wrapped__"
+        found = found.__wrapped__
+    original = found.__func__ if isinstance(found, classmethod) else found
+
+    def call(*args: Any, **kwargs: Any) -> Any:
+        return wrapper(original, *args, **kwargs)
+
+    async def call_async(*args: Any, **kwargs: Any) -> Any:
+        return await async_wrapper(original, *args, **kwargs)
+
+    replacement = functools.wraps(original)(call_async if inspect.iscoroutinefunction(original) else call)
+    setattr(owner, name, classmethod(replacement) if isinstance(found, classmethod) else replacement)

@@ -4,8 +4,10 @@ Those of web frameworks stay off, because they would rename the spans of request
 """
 
 import os
+import sys
 from collections.abc import Mapping
 from contextvars import ContextVar
+from functools import cache
 from typing import Any
 
 from wrapt import register_post_import_hook
@@ -26,7 +28,7 @@ CALLS = ("httpx", "httpx2", "aiohttp", "grpc", "botocore", "consul", "algoliasea
 suppressed = ContextVar("sightline_suppressed", default=False)
 """Whether the traces that end now are dropped."""
 _BY_COMPONENT = {"sqlite": "sqlite3", "aiohttp_client": "aiohttp"}
-_BY_DRIVER = {"pysqlite": "sqlite3", "psycopg2": "psycopg"}
+_BY_DRIVER = {"pysqlite": "sqlite3", "psycopg2": "psycopg", "mysqlclient": "mysqldb"}
 _added: set[str] = set()
 """The integrations that only Sightline has enabled. Monitors may depend on the spans of the others as they are."""
 
@@ -67,6 +69,29 @@ def _skip_suppressed_queries(module: Any) -> None:
 def _is_enabled(name: str, environ: Mapping[str, str]) -> bool:
     modules = parse_tags(environ.get("DD_PATCH_MODULES", ""))
     return modules.get(name, environ.get(f"DD_TRACE_{name.upper()}_ENABLED", "true")).lower() in {"true", "1"}
+
+
+@cache
+def _is_switched_on(library: str) -> bool:
+    return _is_enabled(_BY_DRIVER.get(library, library), os.environ)
+
+
+def leaves_steps(library: str) -> bool:
+    """Whether the steps of a library are Sightline's to trace."""
+    if library == "django" and _traces_django_templates():
+        return False
+    return _is_switched_on(library)
+
+
+def _traces_django_templates() -> bool:
+    """That integration changes the code of the function, so its span may be inside ours, where it is seen too late."""
+    is_patched = getattr(sys.modules["django"], "_datadog_patch", False)
+    return bool(is_patched and sys.modules["ddtrace"].config.django.instrument_templates)
+
+
+def is_connection(span: Any) -> bool:
+    """Whether this is the span of an integration for opening a database connection."""
+    return bool(span.span_type == "sql" and span.name.endswith(".connect"))
 
 
 def is_added_store(component: str) -> bool:

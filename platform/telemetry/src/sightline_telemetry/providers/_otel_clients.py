@@ -1,6 +1,5 @@
 """OpenTelemetry's instrumentations for queries and outgoing calls. Each starts once its library is imported."""
 
-import os
 import sys
 from functools import partial
 from importlib import import_module
@@ -67,10 +66,8 @@ class _ClientProvider(trace.TracerProvider):
         return _ClientTracer(tracer, instrumenting_module_name, self._calls)
 
 
-def install(inner: trace.TracerProvider, calls: CallNames) -> None:
-    """Trace the clients that are or will be imported, except those of `OTEL_PYTHON_DISABLED_INSTRUMENTATIONS`."""
-    listed = os.environ.get("OTEL_PYTHON_DISABLED_INSTRUMENTATIONS", "")
-    disabled = set(listed.replace("-", "_").replace(",", " ").split())
+def install(inner: trace.TracerProvider, calls: CallNames, disabled: set[str]) -> None:
+    """Trace the clients that are or will be imported, except those whose instrumentations are `disabled`."""
     provider = _ClientProvider(inner, calls)
     register_post_import_hook(_otel_drivers.patch_engines, "sqlalchemy.engine")
     for name in ("dbapi", "psycopg", "psycopg2"):

@@ -22,11 +22,19 @@ from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.shutdown import run_limited
 from sightline_telemetry.span_values import to_attribute, to_text
-from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
+from sightline_telemetry.tracing import TEMPLATE_LIBRARIES, Attributes, AttributeValue, Kind, RemoteContext, Step
 
 if TYPE_CHECKING:
     from flask import Flask
     from sqlalchemy import Engine
+
+# The tags of ddtrace's own client spans, by OpenTelemetry's attribute.
+_CLIENT_TAGS = {
+    "db.system.name": ("db.system",),
+    "db.namespace": ("db.name",),
+    "server.address": ("server.address", "out.host"),
+    "server.port": ("server.port", "network.destination.port"),
+}
 
 
 def identity(settings: Settings) -> dict[str, str]:
@@ -203,6 +211,35 @@ class DdTracing:
         finally:
             if parent is not None or before is None:
                 provider.activate(before)
+
+    def wants_step(self, library: str) -> bool:
+        """Whether a step needs a span. Below a mere context, it would be a local root, which counts as an entry."""
+        parent = self._tracer.current_span()
+        if parent is None or not clients.leaves_steps(library):
+            return False
+        if library in TEMPLATE_LIBRARIES:
+            return bool(parent.span_type != "template")  # such as Flask's
+        return not clients.is_connection(parent)
+
+    @contextmanager
+    def step(self, step: Step) -> Iterator[None]:
+        """Run the block in a span of its parent's service."""
+        span_type = "template" if step.template else None
+        span = self._tracer.trace(step.name, resource=to_text(step.template or step.name), span_type=span_type)
+        try:
+            yield
+        except Exception as error:
+            if step.shows_errors:
+                _Handle(span).record_error(error)
+            span.error = 1
+            span.set_tag("error.type", f"{type(error).__module__}.{type(error).__name__}")
+            raise
+        finally:
+            span.set_tag("span.kind", step.kind)
+            for key, value in step.attributes.items():
+                for tag in _CLIENT_TAGS.get(key, (key,)):
+                    span.set_tag(tag, to_attribute(tag, value))
+            span.finish()
 
     def current(self) -> _Handle | None:
         """Return the active span; for the integration's WSGI span, that of the request."""

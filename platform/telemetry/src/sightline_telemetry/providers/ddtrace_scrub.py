@@ -108,6 +108,7 @@ class ShapingFilter(ScrubbingFilter):
                 elif span.parent_id in engine_queries:
                     continue  # the driver's span of the same query
                 _set_database_system(span)
+                _untype_connection(span)
             elif span_type == "http" and span.resource == span.name and clients.is_named(span.get_tag("component")):
                 span.resource = self._calls.name(span.get_tag("http.method") or "", span.get_tag("http.url") or "")
             _scrub_span(span)
@@ -141,11 +142,13 @@ def _find_root(span: Any, trace: list[Any]) -> Any:
 
 
 def _is_wanted(root: Any) -> bool:
-    """False for the local root span of a health check or of polling."""
+    """False for the local root span of a health check, of polling, or of a template outside of a trace."""
     if root.span_type == "web":
         return root.get_tag(HEALTH_CHECK) is None
     if request_scope.in_health_check():
         return False
+    if root.span_type == "template" and root.get_tag("component") == "flask":
+        return bool(root.parent_id)
     return bool(root.parent_id) or not clients.is_added_store(root.get_tag("component"))
 
 
@@ -160,6 +163,11 @@ def _set_database_system(span: Any) -> None:
     if span.name.endswith(".query") and not span.get_tag("db.system"):
         system = span.name.removesuffix(".query")  # the SQLAlchemy integration has it only there
         span.set_tag("db.system", "postgresql" if system == "postgres" else system)
+
+
+def _untype_connection(span: Any) -> None:
+    if clients.is_connection(span) and clients.is_added_store(span.get_tag("component")):
+        span.span_type = None  # the Agent would take the name of asyncpg's span for a statement
 
 
 @lru_cache(maxsize=256)

@@ -14,7 +14,7 @@ from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 
 from sightline_telemetry.ids import SpanIds, new_span_id, new_trace_id
 from sightline_telemetry.propagation import CONTEXT_KEYS, OtelContext
-from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
+from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext, Step
 from sightline_telemetry.wsgi import Body
 
 if TYPE_CHECKING:
@@ -67,6 +67,16 @@ class NoTracing(OtelContext):
             yield _Handle(SpanIds.of(context.trace_id, context.span_id))
         finally:
             otel_context.detach(token)
+
+    def wants_step(self, library: str) -> bool:
+        """Return False."""
+        del library
+        return False
+
+    def step(self, step: Step) -> AbstractContextManager[None]:
+        """Do nothing."""
+        del step
+        return nullcontext()
 
     def current(self) -> _Handle | None:
         """Return the current IDs, if any."""

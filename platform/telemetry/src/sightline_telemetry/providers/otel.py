@@ -3,12 +3,14 @@
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
+from opentelemetry import context as otel_context
 from opentelemetry import trace
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
-from opentelemetry.instrumentation.utils import suppress_instrumentation
+from opentelemetry.instrumentation.utils import is_instrumentation_enabled, suppress_instrumentation
 from opentelemetry.metrics import NoOpMeterProvider, get_meter_provider
 from opentelemetry.sdk.resources import Resource
 from opentelemetry.sdk.trace import ReadableSpan, SpanProcessor, TracerProvider
@@ -29,7 +31,7 @@ from sightline_telemetry.settings import Settings
 from sightline_telemetry.shutdown import run_together
 from sightline_telemetry.signals import METHODS
 from sightline_telemetry.span_values import to_attribute, to_text
-from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
+from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext, Step
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -42,6 +44,8 @@ _KINDS: dict[Kind, SpanKind] = {
     "producer": SpanKind.PRODUCER,
     "consumer": SpanKind.CONSUMER,
 }
+_hides_only_pings = ContextVar("sightline_hides_only_pings", default=False)
+"""Whether instrumentations are suppressed only because an engine takes a connection from its pool."""
 
 
 def resource(settings: Settings, instance: str) -> Resource:
@@ -56,6 +60,19 @@ def resource(settings: Settings, instance: str) -> Resource:
     if instance:
         attributes["service.instance.id"] = instance
     return Resource.create(attributes)
+
+
+def _list_disabled_instrumentations() -> set[str]:
+    listed = os.environ.get("OTEL_PYTHON_DISABLED_INSTRUMENTATIONS", "")
+    return set(listed.replace("-", "_").replace(",", " ").split())
+
+
+def _is_same_step(parent: Span, library: str) -> bool:
+    """Whether an instrumentation that the program has started, such as SQLAlchemy's, has a span for the step."""
+    scope = getattr(parent, "instrumentation_scope", None)
+    if scope is None or not scope.name.startswith("opentelemetry.instrumentation."):
+        return False
+    return getattr(parent, "name", None) in {"connect", f"{library}.render"}
 
 
 def _set_span_name(span: Span, environ: Mapping[str, object]) -> None:
@@ -183,6 +200,7 @@ class OtelTracing(OtelContext):
         self._propagator = choose_global_propagator()
         self._no_metrics = NoOpMeterProvider()
         self._providers: dict[str, Any] = {"tracer_provider": self._provider, "meter_provider": self._no_metrics}
+        self._disabled = _list_disabled_instrumentations()
         self._instrument_libraries()
         if isinstance(theirs := trace.get_tracer_provider(), TracerProvider):
             theirs.add_span_processor(_Adopter())
@@ -214,6 +232,34 @@ class OtelTracing(OtelContext):
             except Exception as error:
                 handle.record_error(error)
                 raise
+
+    def wants_step(self, library: str) -> bool:
+        """Whether a step needs a span."""
+        parent = trace.get_current_span()
+        if not parent.is_recording() or not self._disabled.isdisjoint({"*", library}):
+            return False
+        return (is_instrumentation_enabled() or _hides_only_pings.get()) and not _is_same_step(parent, library)
+
+    @contextmanager
+    def step(self, step: Step) -> Iterator[None]:
+        """Run the block in a span. A template's has the attribute from which Datadog takes the resource."""
+        span = self._tracer.start_span(step.name, kind=_KINDS[step.kind])
+        token = otel_context.attach(trace.set_span_in_context(span))
+        try:
+            yield
+        except Exception as error:
+            if step.shows_errors:
+                _Handle(span).record_error(error)
+            else:
+                span.set_attribute("error.type", type(error).__qualname__)
+                span.set_status(StatusCode.ERROR)
+            raise
+        finally:
+            otel_context.detach(token)
+            if step.template:
+                step.attributes["resource.name"] = step.template
+            span.set_attributes(step.attributes)
+            span.end()
 
     def current(self) -> _Handle | None:
         """Return the current span, local or remote."""
@@ -280,7 +326,8 @@ class OtelTracing(OtelContext):
 
         @around(engine, "raw_connection")
         def connect(original: Any) -> Any:
-            with suppress_instrumentation():  # the pool's pings would have spans of the driver
+            # The pool's pings would have spans of the driver.
+            with _hides_only_pings.set(is_instrumentation_enabled()), suppress_instrumentation():
                 return original()
 
     def add_propagation_headers(self, headers: dict[str, str]) -> None:
@@ -320,7 +367,7 @@ class OtelTracing(OtelContext):
         with tolerate("opentelemetry-api", "spans of clients or of OpenTelemetry's API are not sent"):
             from sightline_telemetry.providers import _otel_api, _otel_clients
 
-            _otel_clients.install(self._provider, calls)
+            _otel_clients.install(self._provider, calls, self._disabled)
             _otel_api.set_default_tracer(
                 cache(lambda *scope: _otel_api.TracerWrapper(self._provider.get_tracer(*scope)))
             )
