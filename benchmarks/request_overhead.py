@@ -4,6 +4,9 @@ The bare tracer is the vendor's integration of the framework at its defaults: `d
 instrumentor with the SDK's providers and OTLP exporters of spans and metrics. Sightline is at its defaults, too, so it
 also scrubs and writes an access log. Each variant is a process that calls its app without a server. They take turns;
 a turn ends when its telemetry is exported, and the time of all threads counts.
+
+The apps `jinja` (on Flask) and `django` render a page with ten includes. Of the bare tracers, only ddtrace on Flask
+has a span for that. The others are given one, and the ratio to them without it has a column of its own.
 """
 
 import argparse
@@ -17,7 +20,8 @@ import tempfile
 import threading
 import time
 from collections.abc import Callable
-from contextlib import ExitStack, suppress
+from contextlib import AbstractContextManager, ExitStack, nullcontext, suppress
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from importlib import import_module
 from typing import Any
@@ -25,19 +29,65 @@ from typing import Any
 from sightline_core.loopback import without_vendor_env
 
 TARGET = 1.25
-REQUESTS = 500
-VARIANTS = ("plain", "bare", "sightline", "no-log")
+VARIANTS = ("plain", "bare", "defaults", "sightline", "no-log")
+FRAMEWORKS = {"flask": "flask", "fastapi": "fastapi", "jinja": "flask", "django": "django"}
+"""The framework of each app."""
+TEMPLATES = {"page.html": '{% for item in items %}{% include "row.html" %}{% endfor %}', "row.html": "<li>{{ item }}"}
 HEADERS = {"host": "shop.example.com", "user-agent": "Mozilla/5.0 (X11; Linux x86_64) Firefox/140.0", "accept": "*/*"}
 
 
-def create_app(framework: str) -> Any:
+type OpenSpan = Callable[[], AbstractContextManager[object]]
+urlpatterns: list[Any] = []
+
+
+def configure_django() -> None:
+    from django.conf import settings
+
+    loaders = [("django.template.loaders.cached.Loader", [("django.template.loaders.locmem.Loader", TEMPLATES)])]
+    engine = {"BACKEND": "django.template.backends.django.DjangoTemplates", "OPTIONS": {"loaders": loaders}}
+    settings.configure(ROOT_URLCONF=__name__, ALLOWED_HOSTS=["*"], TEMPLATES=[engine])
+
+
+def create_django_app(open_span: OpenSpan) -> Any:
+    from django.core.wsgi import get_wsgi_application
+    from django.shortcuts import render
+    from django.urls import path
+
+    def view(request: Any, number: int) -> Any:
+        with open_span():
+            return render(request, "page.html", {"items": [str(number)] * 10})
+
+    urlpatterns.append(path("items/<int:number>", view))
+    return get_wsgi_application()
+
+
+def create_jinja_app(open_span: OpenSpan) -> Any:
+    from flask import Flask, render_template
+    from jinja2 import DictLoader
+
+    def view(number: int) -> str:
+        with open_span():
+            return render_template("page.html", items=[str(number)] * 10)
+
+    app = Flask("shop")
+    app.jinja_loader = DictLoader(TEMPLATES)
+    app.get("/items/<int:number>")(view)
+    return app
+
+
+def create_app(name: str, open_span: OpenSpan = nullcontext) -> Any:
+    if name == "django":
+        return create_django_app(open_span)
+    if name == "jinja":
+        return create_jinja_app(open_span)
+
     def view(number: int) -> dict[str, int]:
         return {"number": number}
 
     async def async_view(number: int) -> dict[str, int]:
         return view(number)
 
-    if framework == "flask":
+    if name == "flask":
         app = import_module("flask").Flask("shop")
         app.get("/items/<int:number>")(view)
     else:
@@ -46,19 +96,25 @@ def create_app(framework: str) -> Any:
     return app
 
 
-def set_up(framework: str, mode: str, variant: str) -> tuple[Any, Callable[[], object]]:
+def set_up(name: str, mode: str, variant: str) -> tuple[Any, Callable[[], object]]:
     """Return the app, and what exports its telemetry."""
+    framework = FRAMEWORKS[name]
+    if framework == "django":
+        configure_django()
     if variant == "plain":
-        return create_app(framework), lambda: None
-    if variant != "bare":
+        return create_app(name), lambda: None
+    if variant not in {"bare", "defaults"}:
         from sightline_telemetry import configure_from_env
 
         telemetry = configure_from_env()
-        instrument = telemetry.instrument_wsgi if framework == "flask" else telemetry.instrument_asgi
-        return instrument(create_app(framework), access_log=variant == "sightline"), telemetry.flush
+        instrument = telemetry.instrument_asgi if framework == "fastapi" else telemetry.instrument_wsgi
+        return instrument(create_app(name), access_log=variant != "no-log"), telemetry.flush
     if mode == "ddtrace":
         import_module("ddtrace").patch(**{framework: True})
-        return create_app(framework), import_module("ddtrace.trace").tracer.flush
+        tracer = import_module("ddtrace.trace").tracer
+        if variant == "bare" and name == "django":
+            return create_app(name, partial(tracer.trace, "render", resource="page.html")), tracer.flush
+        return create_app(name), tracer.flush
     from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
     from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
     from opentelemetry.sdk.metrics import MeterProvider
@@ -68,9 +124,17 @@ def set_up(framework: str, mode: str, variant: str) -> tuple[Any, Callable[[], o
 
     spans, metrics = TracerProvider(), MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter())])
     spans.add_span_processor(BatchSpanProcessor(OTLPSpanExporter()))
-    app, module = create_app(framework), import_module(f"opentelemetry.instrumentation.{framework}")
-    instrumentor = module.FlaskInstrumentor if framework == "flask" else module.FastAPIInstrumentor
-    instrumentor.instrument_app(app, tracer_provider=spans, meter_provider=metrics)
+    open_span: OpenSpan = nullcontext
+    if variant == "bare":
+        open_span = partial(spans.get_tracer("shop").start_as_current_span, "render", attributes={"name": "page.html"})
+    module = import_module(f"opentelemetry.instrumentation.{framework}")
+    if framework == "django":
+        module.DjangoInstrumentor().instrument(tracer_provider=spans, meter_provider=metrics)
+        app = create_app(name, open_span)
+    else:
+        app = create_app(name, open_span)
+        instrumentor = module.FlaskInstrumentor if framework == "flask" else module.FastAPIInstrumentor
+        instrumentor.instrument_app(app, tracer_provider=spans, meter_provider=metrics)
     return app, lambda: (spans.force_flush(), metrics.force_flush())
 
 
@@ -100,18 +164,18 @@ async def call_asgi(app: Any, paths: list[str]) -> None:
         await asyncio.create_task(app({**scope, "path": path, "headers": headers}, receive, send))
 
 
-def take_turns(framework: str, mode: str, variant: str) -> None:
-    """For each line of input, print the microseconds of a request. No path occurs twice, so caches do not help."""
-    app, flush = set_up(framework, mode, variant)
-    for turn, _ in enumerate(sys.stdin):
-        paths = [f"/items/{turn * REQUESTS + number}" for number in range(REQUESTS)]
+def take_turns(name: str, mode: str, variant: str) -> None:
+    """For each count of requests in the input, print the microseconds of a request. No path occurs twice."""
+    app, flush = set_up(name, mode, variant)
+    for turn, count in enumerate(map(int, sys.stdin)):
+        paths = [f"/items/{turn * count + number}" for number in range(count)]
         started = time.process_time()
-        if framework == "flask":
-            call_wsgi(app, paths)
-        else:
+        if name == "fastapi":
             asyncio.run(call_asgi(app, paths))
+        else:
+            call_wsgi(app, paths)
         flush()
-        print((time.process_time() - started) / REQUESTS * 1e6, flush=True)
+        print((time.process_time() - started) / count * 1e6, flush=True)
 
 
 class Sink(BaseHTTPRequestHandler):
@@ -130,24 +194,37 @@ class Sink(BaseHTTPRequestHandler):
     do_GET = do_PUT = do_POST
 
 
-def measure(framework: str, mode: str, turns: int, env: dict[str, str]) -> list[float]:
-    """Return the median of each variant, without two turns to warm up."""
+def measure(name: str, mode: str, env: dict[str, str], options: argparse.Namespace) -> list[float]:
+    """Return the median of each variant and then of the baseline, without two turns to warm up."""
+    environments = dict.fromkeys(VARIANTS, env)
+    if options.baseline is not None:
+        environments["baseline"] = env | {"PYTHONPATH": options.baseline}
     with ExitStack() as stack:
         times: dict[Any, list[float]] = {}
-        for variant in VARIANTS:
-            command = [sys.executable, __file__, "--child", framework, mode, variant]
-            child = subprocess.Popen(command, env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        for variant, own_env in environments.items():
+            command = [sys.executable, __file__, "--child", name, mode, variant]
+            child = subprocess.Popen(command, env=own_env, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
             times[stack.enter_context(child)] = []
-        for _ in range(turns + 2):
+        for _ in range(options.turns + 2):
             for process, found in times.items():
-                print(file=process.stdin, flush=True)
+                print(options.requests, file=process.stdin, flush=True)
                 found.append(float(process.stdout.readline()))
     return [statistics.median(found[2:]) for found in times.values()]
+
+
+def format_times(plain: float, *totals: float) -> str:
+    bare, defaults, ours, quiet, *baseline = (total - plain for total in totals)
+    columns = f"{plain:7.0f}{bare:7.0f}{ours:12.0f}{ours / bare:7.2f}{quiet / bare:20.2f}{ours / defaults:13.2f}"
+    columns += "".join(f"{added:11.0f}" for added in baseline)
+    return f"{columns}  MISSED" if ours > TARGET * bare else columns
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--turns", type=int, default=41)
+    parser.add_argument("--requests", type=int, default=500, help="in a turn; fewer suit a busy machine")
+    parser.add_argument("--apps", nargs="+", choices=FRAMEWORKS, default=FRAMEWORKS)
+    parser.add_argument("--baseline", metavar="FOLDER", help="also measure the `sightline_telemetry` in this folder")
     parser.add_argument("--child", nargs=3, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.child:
@@ -166,13 +243,12 @@ def main() -> None:
             "DD_INSTRUMENTATION_TELEMETRY_ENABLED": "false",  # reports to the vendor
             "SIGHTLINE_LOG_FILE": f"{folder}/log.jsonl",
         }
-        print("µs a request        app  +bare  +Sightline  ratio  without access log")
-        for framework in ("flask", "fastapi"):
+        heading = "µs a request        app  +bare  +Sightline  ratio  without access log  to defaults"
+        print(f"{heading}  +baseline" if options.baseline else heading)
+        for name in options.apps:
             for mode in ("otel", "ddtrace"):
-                plain, *others = measure(framework, mode, options.turns, env | {"SIGHTLINE_TELEMETRY": mode})
-                bare, ours, quiet = (total - plain for total in others)
-                ratios = f"{ours / bare:7.2f}{quiet / bare:20.2f}{'  MISSED' * (ours > TARGET * bare)}"
-                print(f"{framework:8}{mode:8}{plain:7.0f}{bare:7.0f}{ours:12.0f}{ratios}")
+                times = measure(name, mode, env | {"SIGHTLINE_TELEMETRY": mode}, options)
+                print(f"{name:8}{mode:8}{format_times(*times)}", flush=True)
 
 
 if __name__ == "__main__":
