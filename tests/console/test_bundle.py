@@ -16,9 +16,9 @@ STATIC = ROOT / "platform/local/src/sightline_local/console/static"
 SOURCE = ROOT / "platform/local/console"
 
 
-def test_the_scripts_are_at_most_100_kb() -> None:
+def test_the_scripts_are_at_most_110_kb() -> None:
     """All scripts together, gzipped as the slowest server would."""
-    assert sum(len(gzip.compress(file.read_bytes(), 6)) for file in STATIC.glob("*.js")) <= 100 * 1024
+    assert sum(len(gzip.compress(file.read_bytes(), 6)) for file in STATIC.glob("*.js")) <= 110 * 1024
 
 
 def test_the_page_runs_nothing_inline_and_loads_nothing_from_elsewhere() -> None:

@@ -57,6 +57,7 @@ def test_old_data_opens_at_its_last_hour(chromium, tmp_path):
         desk.page.get_by_text("5 d ago").wait_for()
         desk.page.get_by_role("link", name="invoices").click()
         desk.page.get_by_role("link", name="GET /invoices").click()
+        desk.page.get_by_role("link", name="Traces", exact=True).click()
         desk.page.get_by_role("heading", name="2 traces").wait_for()
         desk.page.get_by_role("button", name="Earlier").click()
         desk.page.get_by_role("heading", name="1 trace").wait_for()

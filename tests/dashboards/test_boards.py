@@ -72,14 +72,19 @@ def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]
         ("default_zero(p99.9:duration{*}) * 1000", None, "percentile"),
         ("p99:duration{*} - p50:duration{*}", None, "percentile"),
         ("p99:duration{*} - avg:duration{*}", None, "avg"),
-        ("max:duration.p95{*}", None, "avg"),
+        ("max:duration.p95{*}", None, "max"),
+        ("min:order.amount{*}", None, "min"),
+        ("sum:order.amount{*}", None, "sum"),
+        ("sum:order.amount{*} / count:order.amount{*}", None, "avg"),
+        ("sum:kubernetes.cpu.requests{*}", None, "avg"),
+        ("sum:jobs{*}.rollup(avg)", None, "avg"),
         ({"query": "p95:duration{*}"}, None, "percentile"),
         ({"query": "p95:duration{*}", "aggregator": "last"}, "max", "last"),
         ("p95:duration{*}", "max", "max"),
     ],
 )
 def test_the_aggregator_fits_the_query(query: str | dict[str, str], given: str | None, expected: str) -> None:
-    """Counts are summed, percentiles cover the whole range, and gauges, rates and ratios are averaged."""
+    """Sums, extremes and percentiles cover the whole range, and gauges, rates and ratios are averaged."""
     for build in (value, toplist):
         (request,) = build("t", {"a": query}, "a", aggregator=given).definition["requests"]
         assert request["queries"][0]["aggregator"] == expected

@@ -42,6 +42,8 @@ def bodies(body: Callable[..., Any], attributes: Callable[..., Any]) -> dict[tup
     change = {"changed_resource": {"name": "f", "type": "feature_flag"}, "new_value": {"enabled": True}}
     run = {"check": "app.ok", "host_name": "h", "status": 0, "message": "m", "tags": ["env:demo"]}
     return {
+        ("api", "/api/local/v1/query/timeseries"): [body(question("timeseries", interval=60_000))],
+        ("api", "/api/local/v1/query/scalar"): [body(question("scalar"))],
         ("api", "/api/v2/query/timeseries"): [
             body(question("timeseries", interval=60_000)),
             body(question("timeseries", *both, formulas=[limited], interval=300_000)),

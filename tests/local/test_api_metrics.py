@@ -106,7 +106,8 @@ def test_a_unit_can_be_set(backend, vendor):
     ],
 )
 def test_the_unit_of_a_query(backend, query, unit):
-    assert " ".join(filter(None, backend.api("GET", f"/api/local/v1/unit?query={quote(query)}").values())) == unit
+    found = backend.api("GET", f"/api/local/v1/unit?query={quote(query)}")
+    assert " ".join(filter(None, [found["name"], found["per"], found["currency"]])) == unit
 
 
 @pytest.mark.slow

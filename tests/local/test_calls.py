@@ -16,6 +16,7 @@ from tests.local.test_reads import write
 pytestmark = pytest.mark.slow
 
 BANK = {"server.address": "bank.test", "server.port": 8080}
+REQUESTS = {"service": "requests", "entry": True}
 POSTGRES = {"db.system": "postgresql", "server.address": "pg-1", "server.port": 5432}
 
 
@@ -103,6 +104,14 @@ SHAPES = {
         ],
         {"pg-2": (1, 0), "postgres": (1, 0)},
     ),
+    "ddtrace-requests": (
+        [client("GET", BANK, bank(), **REQUESTS), client("GET", {"out.host": "slow.test"}, **REQUESTS)],
+        {"bank": (1, 0), "slow.test": (1, 0)},
+    ),
+    "ddtrace-two-libraries": (
+        [client("GET", BANK, client("GET", BANK, bank(), service="urllib3", entry=True), **REQUESTS)],
+        {"bank": (1, 0)},
+    ),
 }
 """The spans below a request, and its calls and failed calls by callee."""
 
@@ -113,6 +122,8 @@ def test_connections_and_wrappers_are_no_calls(store):
     drawn = reads.find_service_map(store, NOW * 1000, 900)
     assert {(edge["from"], edge["to"]): (edge["calls"], edge["errors"]) for edge in drawn["edges"]} == expected
     assert {node["service"]: node["system"] for node in drawn["nodes"]}["pg-2"] == "postgresql"
+    served = [row["service"] for row in reads.find_overview(store, NOW * 1000, 900)["services"]]
+    assert not {"requests", "urllib3"} & {*served, *(node["service"] for node in drawn["nodes"])}
     page = reads.find_service(store, "node", NOW * 1000, 900)
     assert [(edge["to"], edge["calls"], edge["errors"]) for edge in page["dependencies"]] == [("bank", 1, 1)]
     analysed = query_sample(

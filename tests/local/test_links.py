@@ -31,7 +31,7 @@ PAGES = {
     "/apm/traces?query=env%3Aa%20b&start=1&end=2&paused=true": "/#/traces?from=1&to=2&q=env%3Aa+b",
     "/apm/services/web/operations/flask.request/resources?env=prod": "/#/services/web?env=prod",
     "/logs?query=status%3Aerror": "/#/logs?q=status%3Aerror",
-    "/event/event?id=3": "/#/events",
+    "/event/event?id=3": "/#/events?id=3",
     "/synthetics/tests": "/#/journeys",
     "/ci/deployment-gates/evaluations?query=a": "/#/monitors",
     "/notebook/1": None,

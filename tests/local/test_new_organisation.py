@@ -63,7 +63,8 @@ def test_an_alert_arrives_although_the_old_route_is_closed(backend, target):
     details = found["attributes"]
     assert (details["title"], found["message"], details["aggregation_key"]) == ("Blind", "No answer.", "blind:buy")
     assert details["timestamp"] == event.date_happened * 1000
-    assert search(backend, "@evt.category:change") == backend.api("GET", "/api/local/v1/events")["events"] == []
+    assert search(backend, "@evt.category:change") == []
+    assert [event["title"] for event in backend.api("GET", "/api/local/v1/events")["events"]] == ["Blind"]
 
 
 def test_an_event_in_the_spool_of_the_last_release_is_delivered(target, tmp_path, monkeypatch):

@@ -47,6 +47,29 @@ def test_traces_are_found_by_short_numbers_and_by_the_routes_of_metrics(store):
     assert len(reads.find_traces(store, reads.TraceFilter(route="/orders/:id"))["traces"]) == 1
 
 
+@pytest.mark.slow
+def test_a_trace_has_the_outcome_of_its_request_in_the_filter_and_in_its_row(store):
+    failed, inner = {"error": True, "status_code": 500}, {"entry": False, "kind": "internal", "resource": "checkout"}
+    journey = [
+        {"trace_lo": 4, "span_id": 1, "parent_id": 9},
+        {"trace_lo": 4, "span_id": 2, "parent_id": 9, "at": NOW + 1},
+    ]
+    journey[1] |= failed | {"resource": "GET /cart"}
+    write(store, [*chain(1, NOW, failed, inner), *chain(2, NOW, {}, inner | failed), *journey])
+    write(store, [*chain(3, NOW, {}, failed | {"service": "bank"}), *chain(5, NOW, {}, failed | {"kind": "consumer"})])
+
+    def find(**wanted):
+        rows = reads.find_traces(store, reads.TraceFilter(**wanted))["traces"]
+        return {int(row["trace_id"], 16): (row["resource"], row["error"], row["status_code"]) for row in rows}
+
+    assert find(error=False) == dict.fromkeys([2, 3], ("GET /", False, 200))
+    assert find(error=True) == dict.fromkeys([1, 5], ("GET /", True, 500)) | {4: ("GET /cart", True, 500)}
+    assert find() == find(error=False) | find(error=True)
+    assert list(find(error=False, q="checkout")) == [2]
+    (row,) = reads.find_traces(store, reads.TraceFilter(service="bank", error=True))["traces"]
+    assert (row["error"], row["status_code"], row["outcome_of"]) == (True, 500, "bank")
+
+
 def test_the_caller_of_a_trace_is_not_a_missing_parent(store):
     write(store, [{"parent_id": 90}, {"parent_id": 91, "service": "db", "at": NOW + 1}])
     trace = reads.find_trace(store, "1")

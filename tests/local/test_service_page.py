@@ -41,3 +41,25 @@ def test_versions_deployments_and_errors_of_one_environment(store):
     groups = [(group["error"], group["traces"], int(group["trace_id"], 16)) for group in page["error_groups"]]
     assert groups == [("no order 8f-ab", 2, 20), ("HTTP 503", 1, 10)]
     assert reads.find_service(store, "web", NOW * 1000, 900, env="staging")["deployments"] == []
+
+
+def test_nothing_before_the_range_is_counted(store):
+    write(store, [{"trace_lo": age, "at": NOW - age} for age in range(600, 700)])
+    page = reads.find_service(store, "web", NOW * 1000, 647)
+    assert [page["endpoints"][0]["requests"], sum(point[1] for point in page["points"])] == [48, 48]
+
+
+def test_an_exception_is_one_group_with_its_endpoint(store):
+    """These are the spans that ddtrace marks when a Flask view raises."""
+    raised = {"error": True, "entry": False, "kind": "internal", "tags": '{"error.type": "KeyError"}', "parent_id": 1}
+    for trace in (1, 2):
+        request = {"resource": "GET /boom", "error": True, "status_code": 500, "duration_ns": 9 * MS}
+        handler = {**raised, "resource": "flask.handle_user_exception", "duration_ns": 2 * MS}
+        write(store, chain(trace, NOW - 9, request, {**raised, "resource": "/boom"}, handler))
+    (group,) = reads.find_service(store, "web", NOW * 1000, 900)["error_groups"]
+    assert [group[key] for key in ("error", "resource", "traces", "span_id")] == [
+        "KeyError",
+        "GET /boom",
+        2,
+        f"{2:016x}",
+    ]

@@ -18,6 +18,10 @@ def url(backend):
     spans = SpanColumns()
     for number, parent in enumerate([0, 1, 2, 1, 99, 7, 6], start=1):  # with an orphan and a circle
         add_span(spans, at=now + number, parent_id=parent, name="op", resource=f"step{number}", error=number == 3)
+    add_span(spans, trace_lo=8, span_id=20, at=now - 60, service="shop", resource="GET /list", duration_ns=10**7)
+    for row in range(6):
+        query = {"kind": "client", "type": "sql", "name": "sqlite.query", "resource": "SELECT a FROM lines"}
+        add_span(spans, trace_lo=8, parent_id=20, at=now - 60 + row / 1000, service="shop", entry=False, **query)
     logs = LogColumns()
     add_log(logs, at=now, level="error", trace_lo=1, trace_hi=0, message="no stock\x1b[2J\n::error::x")
     add_log(logs, at=now + 590, message="later")
@@ -50,9 +54,26 @@ def test_text_and_json_have_the_same_spans(ask, arguments, found):
 
 def test_a_trace_shows_each_span_once(ask):
     lines = ask("trace", "1")[1].splitlines()
-    tree = [line[lines[1].index("span") :].replace("op step", "") for line in lines[2:9]]
+    tree = [line[lines[2].index("span") :].replace("op step", "") for line in lines[3:10]]
     assert tree == ["1", "├─ 2", "│  └─ 3", "└─ 4", "5", "6", "└─ 7"]
-    assert lines[9:] == ["incomplete: 1 parent span did not arrive", "log:  error  web  no stock\ufffd[2J ::error::x"]
+    assert lines[10:] == ["incomplete: 1 parent span did not arrive", "log:  error  web  no stock\ufffd[2J ::error::x"]
+
+
+def test_a_trace_folds_repeated_spans(ask):
+    lines = ask("trace", "8")[1].splitlines()
+    assert lines[1] == "time: SQLite 60 %, shop 40 %"
+    assert " ".join(lines[4].split()[2:]) == "6.0 ms ok 200 shop * └─ 6 times: sqlite.query SELECT a FROM lines"
+    assert len(lines) == 5
+
+
+def test_an_endpoint_has_the_same_answer_as_text_and_as_json(ask):
+    code, text, _ = ask("endpoint", "shop", "GET", "/list")
+    found = json.loads(ask("endpoint", "--json", "shop", "GET /list")[1])["data"]
+    assert (code, text.splitlines()[0]) == (0, "60 % of the time is one query on `lines`, 6 times a request.")
+    assert (found["summary"], found["parts"][0]["calls"]) == ([text.splitlines()[0]], 6)
+    assert ask("endpoint", "shop")[1].splitlines()[1].endswith("GET /list")
+    assert [ask("endpoint", *words)[0] for words in (["shop", "GET /"], ["nobody"])] == [3, 3]
+    assert "choose one of 1" in ask("endpoint", "shop", "GET /list", "--version=9")[2]
 
 
 def test_logs_are_one_line_each(ask):

@@ -54,7 +54,7 @@ def work(*results):
 
 
 GOOD, BAD = result(COVERED, "good"), result(MISSED, "billing-errors", "billing.errors", "not sent")
-NOTHING = "no monitor, SLO or widget was checked"
+NOTHING = "no monitor or SLO was checked"
 TOTALS = {
     "all is covered": ([GOOD], [], (0, 0, 1, 0), ""),
     "one is not": ([GOOD, BAD], [], (1, 0, 1, 0), "1 not covered; send their data"),
@@ -79,9 +79,7 @@ TOTALS = {
 @pytest.mark.parametrize(("results", "exclude", "counts", "failure"), TOTALS.values(), ids=list(TOTALS))
 def test_the_totals_and_the_exit_code(results, exclude, counts, failure):
     status, lines = finish(results, exclude=exclude)
-    assert (
-        "monitors, SLOs and widgets: {} not covered, {} not checked, {} covered, {} excluded".format(*counts) in lines
-    )
+    assert "monitors and SLOs: {} not covered, {} not checked, {} covered, {} excluded".format(*counts) in lines
     assert (status, lines[-1].startswith(f"FAILED --sightline-coverage-fail: {failure}")) == (bool(failure),) * 2
     assert any("matches no key" in line for line in lines) == (exclude == ["billing"])
 
@@ -144,3 +142,11 @@ def test_each_query_is_listed_once_with_its_users():
         *("not checked: no body", "    monitor a"),
         *("warning: sum:orders", "  it excludes", "    monitor a"),
     ]
+
+
+def test_a_widget_is_listed_and_does_not_fail():
+    widget = result(MISSED, "board", detail="not sent") | {"is_widget": True}
+    code, lines = finish([GOOD, widget])
+    assert (code, lines[0]) == (0, "not covered: sum:orders")
+    assert "widgets, which are only listed: 1 not covered, 0 not checked, 0 covered, 0 excluded" in lines
+    assert finish([widget | {"state": COVERED}])[0] == 1

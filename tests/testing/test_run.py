@@ -58,7 +58,7 @@ def test_streams_and_the_exit_code_are_the_command_s_and_its_output_is_kept_as_l
     code, output, errors = run(tmp_path, *arguments, typed=typed, DD_ENV="mine", DD_SERVICE="gate")
     assert (code, output) == (7, typed)
     assert "\nmine sightline.invalid [] --json\n" in errors
-    assert "coverage not measured: no sightline.yaml" in errors
+    assert errors.splitlines()[-1].startswith("error: the command exited with 7, and sent no spans or metrics")
 
     search = [BIN / "sightline", "local", "logs", "--data=kept", "--json", "service:gate -mine"]
     logs = json.loads(subprocess.check_output(search, cwd=tmp_path))["data"]["logs"]

@@ -14,6 +14,12 @@ type Queries = Mapping[str, str | Mapping[str, Any]]
 COLUMNS = 12
 """The width of an `ordered` dashboard."""
 _CANONICAL_UNITS = {"%": "percent", "s": "second", "ms": "millisecond", "B": "byte"}
+_GAUGE = re.compile(
+    r"^(system|process|runtime|container|docker|kubernetes\w*|k8s|jvm|aws|azure|gcp|postgresql|mysql|redis|kafka)\."
+    r"|(^|[._])(depth|length|lag|backlog|pending|queued|waiting|active|running|ready|idle|open|current|available|free"
+    r"|used|usage|utili[sz]ation|memory|connections|replicas|workers|threads|sessions|in_?flight|stock|level)($|[._])"
+)
+"""A query does not tell its metric's type, and the `sum:` of a gauge adds only series. These names are of gauges."""
 _PERCENTILE = re.compile(r"p[0-9.]+")
 
 
@@ -74,9 +80,9 @@ def value(
 ) -> Widget:
     """Return a widget with one number for the selected time range.
 
-    Counts (`.as_count()`, `count:`) are summed over the time range, a query such as `p95:` gives the percentile of
-    the whole range, and other metrics are averaged, unless `aggregator` is given: avg, sum, min, max, last or
-    percentile. `unit` is shown after the number.
+    `sum:`, `count:`, `min:`, `max:` and `p95:` apply to the whole time range. Rates, and the `sum:` of a metric with a
+    gauge's name, are averaged. `aggregator` overrides that: avg, sum, min, max, last or percentile. `unit` is shown
+    after the number.
     """
     request = {
         "response_format": "scalar",
@@ -220,7 +226,11 @@ def _choose_aggregator(expression: tree.Expression | None) -> str:
         return "avg"
     if _is_percentile(expression):
         return "percentile"
-    return "sum" if _is_count(expression) else "avg"
+    if _is_count(expression):
+        return "sum"
+    if isinstance(expression, tree.MetricQuery) and expression.aggregator in {"min", "max"}:
+        return expression.aggregator
+    return "avg"
 
 
 def _is_percentile(expression: tree.Expression) -> bool:
@@ -230,10 +240,10 @@ def _is_percentile(expression: tree.Expression) -> bool:
 
 
 def _is_count(expression: tree.Expression) -> bool:
-    """Whether the points add up over time. `sum:` does not tell: it adds series, also those of a gauge."""
+    """Whether the points add up over time."""
     match expression:
         case tree.MetricQuery():
-            return expression.has("as_count") or (expression.aggregator == "count" and not expression.has("as_rate"))
+            return expression.has("as_count") or (_counts_events(expression) and not expression.has("as_rate"))
         case tree.Arithmetic(operator="/", right=divisor) if tree.queries(divisor):
             return False
         case tree.Arithmetic(left=left, right=right):
@@ -242,6 +252,12 @@ def _is_count(expression: tree.Expression) -> bool:
             return any(map(_is_count, arguments))
         case _:
             return False
+
+
+def _counts_events(query: tree.MetricQuery) -> bool:
+    if query.aggregator == "sum":
+        return not query.has("rollup") and not _GAUGE.search(query.metric)
+    return query.aggregator == "count"
 
 
 def _format_unit(unit: str) -> dict[str, Any]:

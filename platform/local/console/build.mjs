@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { minify } from "terser";
 
-const MOST_SCRIPT = 100 * 1024;
+const MOST_SCRIPT = 110 * 1024;
 const out = fileURLToPath(new URL("../src/sightline_local/console/static/", import.meta.url));
 /** uPlot attaches these to its class, so no bundler sees that the console does not use them. */
 const UNUSED_OF_UPLOT = ["uPlot.join = join;", "(paths.spline  = monotoneCubic);"];

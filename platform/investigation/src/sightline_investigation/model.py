@@ -264,6 +264,15 @@ class FailedRun:
 
 
 @dataclass(frozen=True, slots=True)
+class Bottleneck:
+    """The largest part of an endpoint's time in the window, as a clause in which names are between backticks."""
+
+    service: str
+    endpoint: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
 class Cause:
     """A service, dependency or place with its changes, the most telling first.
 
@@ -280,6 +289,7 @@ class Cause:
         store: the kind and name of a database, cache or queue, if they are known.
         ended_at: when its requests were healthy again.
         began_earlier: it is the cause of an earlier episode, which still lasts.
+        bottleneck: of the endpoint that it slows most.
     """
 
     service: str
@@ -303,6 +313,7 @@ class Cause:
     store: str = ""
     ended_at: int | None = None
     began_earlier: bool = False
+    bottleneck: Bottleneck | None = None
 
 
 @dataclass(frozen=True, slots=True)

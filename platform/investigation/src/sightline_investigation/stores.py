@@ -11,6 +11,7 @@ _SYSTEMS = {
     "postgres": "PostgreSQL",
     "mysql": "MySQL",
     "mariadb": "MariaDB",
+    "sqlite": "SQLite",
     "mssql": "SQL Server",
     "microsoft.sql_server": "SQL Server",
     "oracle.db": "Oracle",

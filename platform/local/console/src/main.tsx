@@ -4,6 +4,7 @@ import { hasDemo, watchContents } from "./data/contents.ts";
 import { place } from "./data/router.ts";
 import { DashboardPage, DashboardsPage } from "./pages/dashboards.tsx";
 import { DemoPage } from "./pages/demo.tsx";
+import { EndpointPage } from "./pages/endpoint.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { IntakePage } from "./pages/intake.tsx";
 import { InvestigationPage } from "./pages/investigation.tsx";
@@ -28,7 +29,7 @@ import { Empty } from "./ui/parts.tsx";
 import { Heading, Shell } from "./ui/shell.tsx";
 
 function page(): ComponentChildren {
-  const [name = "", id] = place.value.path;
+  const [name = "", id, endpoint] = place.value.path;
   switch (name) {
     case "":
       return <OverviewPage />;
@@ -55,6 +56,7 @@ function page(): ComponentChildren {
     case "metrics":
       return <MetricsPage />;
     case "services":
+      if (id && endpoint) return <EndpointPage key={`${id} ${endpoint}`} service={id} name={endpoint} />;
       return id ? <ServicePage key={id} id={id} /> : <OverviewPage />;
     case "map":
       return <MapPage />;

@@ -29,6 +29,7 @@ from sightline_local.api import (
 from sightline_local.api.faults import Faults
 from sightline_local.api.responses import respond
 from sightline_local.backend import Backend
+from sightline_local.web import events as event_pages
 from sightline_local.web import journeys, links, related, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
@@ -62,6 +63,7 @@ def list_routes(backend: Backend, faults: Faults, demo_routes: Sequence[Route]) 
         *services.routes(backend),
         *metric_names.routes(backend),
         *backend.intake.datadog_routes(),
+        *event_pages.routes(backend),
         *metric_pages.routes(backend),
         *monitor_pages.routes(backend),
         *slo_pages.routes(backend),

@@ -51,7 +51,7 @@ def _parse_origin(text: str) -> str:
 
 
 @click.group(
-    commands=[commands.spans, commands.trace, commands.logs, commands.query],
+    commands=[commands.spans, commands.trace, commands.endpoint, commands.logs, commands.query],
     context_settings={"help_option_names": ["-h", "--help"]},
 )
 def main() -> None:
@@ -171,6 +171,8 @@ def status(url: str, *, as_json: bool) -> int:
         evaluator = counters["evaluator"]
         runs = count_of(evaluator["runs"], "run")
         console.out(f"evaluator: {runs}, every {evaluator['every_s']:g} s, last {evaluator['last_ms']} ms")
+        for name, reasons in counters["rejections"].items():
+            console.out(f"warning: {name} last rejected this: {reasons[0]!r}")
         for name, difference in counters.get("agent_differences", {}).items():
             amount = f"{abs(difference):.15g} {'more' if difference > 0 else 'less'}"
             console.out(f"warning: Datadog's Agent would count {amount} of {name!r}")

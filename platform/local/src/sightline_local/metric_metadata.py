@@ -97,6 +97,22 @@ class Metadata:
             case _:
                 return Unit()
 
+    def adds_up(self, expression: tree.Expression) -> bool:
+        """Return whether the sum of an expression's points is the total of their time."""
+        match expression:
+            case tree.MetricQuery() if not expression.has("as_rate") and not expression.has("rollup"):
+                kind = self.describe(expression.metric)["type"]
+                if kind == "distribution":
+                    return expression.aggregator in {"sum", "count"}
+                is_count = kind == "count" or (kind == "rate" and expression.has("as_count"))
+                return is_count and expression.aggregator == "sum"
+            case tree.Arithmetic("+" | "-", left, right):
+                return self.adds_up(left) and self.adds_up(right)
+            case tree.Function(name="default_zero", arguments=(first,)):
+                return self.adds_up(first)
+            case _:
+                return False
+
     def _find_query_unit(self, query: tree.MetricQuery, group: tuple[str, ...]) -> Unit:
         described = self.describe(query.metric)
         name = "" if query.aggregator.startswith("count") else described["unit"] or ""

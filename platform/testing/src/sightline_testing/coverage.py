@@ -21,7 +21,9 @@ def add_options(parser: pytest.Parser) -> None:
     group = parser.getgroup("sightline")
     listing = "list the monitors, SLOs and widgets whose queries match nothing that the tests send"
     group.addoption("--sightline-coverage", action="store_true", help=listing)
-    group.addoption("--sightline-coverage-fail", action="store_true", help="list them, and fail if there are any")
+    group.addoption(
+        "--sightline-coverage-fail", action="store_true", help="list them, and fail if a monitor or SLO is among them"
+    )
     parser.addini(EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
 
 

@@ -35,6 +35,7 @@ class Result:
         names: what an exclusion may match.
         closeness: how much of the query the data matches; the closest worker has the best `detail`.
         detail: why it is not covered, or a warning.
+        is_widget: it is only listed, since no alert depends on it.
     """
 
     user: str
@@ -43,11 +44,12 @@ class Result:
     state: int
     closeness: int = 0
     detail: str = ""
+    is_widget: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """The results after the exclusions, the number of objects in each state, and the lines of the report."""
+    """The results after the exclusions, the number of monitors and SLOs in each state, and the lines of the report."""
 
     results: Sequence[Result]
     counts: Counter[int]
@@ -57,7 +59,7 @@ class Summary:
         """Say why the coverage fails, and name the setting for exclusions; empty if it passes."""
         if missed := self.counts[State.NOT_COVERED]:
             return f"{missed} not covered; send their data in a test, or list them in {setting}"
-        return "" if self.counts[State.COVERED] else "no monitor, SLO or widget was checked"
+        return "" if self.counts[State.COVERED] else "no monitor or SLO was checked"
 
 
 def summarize(results: Sequence[Result], exclusions: Mapping[str, str]) -> Summary:
@@ -67,12 +69,22 @@ def summarize(results: Sequence[Result], exclusions: Mapping[str, str]) -> Summa
         if not any(_is_named(result, pattern) for result in results):
             lines.append(f"warning: `{pattern}` in {setting} matches no key and no metric")
         results = [replace(one, state=State.EXCLUDED) if _is_named(one, pattern) else one for one in results]
+    lines += _describe(results)
+    if widgets := _count_objects([result for result in results if result.is_widget]):
+        lines.append(f"widgets, which are only listed: {_format_counts(widgets)}")
+    counts = _count_objects([result for result in results if not result.is_widget])
+    return Summary(results, counts, [*lines, f"monitors and SLOs: {_format_counts(counts)}"])
+
+
+def _count_objects(results: Sequence[Result]) -> Counter[int]:
     states: dict[str, int] = {}
     for result in results:
         states[result.user] = min(result.state, states.get(result.user, State.EXCLUDED))
-    counts = Counter(states.values())
-    totals = ", ".join(f"{counts[state]} {state.label}" for state in State)
-    return Summary(results, counts, [*lines, *_describe(results), f"monitors, SLOs and widgets: {totals}"])
+    return Counter(states.values())
+
+
+def _format_counts(counts: Counter[int]) -> str:
+    return ", ".join(f"{counts[state]} {state.label}" for state in State)
 
 
 def _is_named(result: Result, pattern: str) -> bool:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Span
 from sightline_core.errors import SightlineError
-from sightline_core.project.spec import CardinalitySpec, CoverageSpec, GateSpec, PartSpec, SlosSpec
+from sightline_core.project.spec import CardinalitySpec, CoverageSpec, GateSpec, NPlusOneSpec, PartSpec, SlosSpec
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
@@ -78,7 +78,7 @@ class Environment:
 class Project:
     """A valid project file; `unmanaged` are the parts that are checked, but never pushed.
 
-    `removed`, `repository`, `coverage` and `cardinality` are the fields of these names.
+    `removed`, `repository`, `coverage`, `cardinality` and `n_plus_one` are the fields of these names.
     """
 
     name: str
@@ -90,6 +90,7 @@ class Project:
     repository: str = ""
     coverage: CoverageSpec = field(default_factory=CoverageSpec)
     cardinality: CardinalitySpec = field(default_factory=CardinalitySpec)
+    n_plus_one: NPlusOneSpec = field(default_factory=NPlusOneSpec)
 
     @property
     def parts(self) -> list[Part]:

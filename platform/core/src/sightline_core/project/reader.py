@@ -51,7 +51,7 @@ def read_project(text: str, file: Path) -> tuple[Project | None, list[Diagnostic
     )
     findings += _check_project_moves(moves, environments)
     project = Project(root.name, file, text, environments, tuple(unmanaged), root.removed, root.repository)
-    project = replace(project, coverage=root.coverage, cardinality=root.cardinality)
+    project = replace(project, coverage=root.coverage, cardinality=root.cardinality, n_plus_one=root.n_plus_one)
     return None if has_errors(findings) else project, ordered(findings)
 
 

@@ -139,7 +139,7 @@ class MoveSpec:
 
 @spec_class
 class CoverageSpec:
-    """Which monitors, SLOs and widgets the tests must feed."""
+    """Which monitors and SLOs the tests must feed."""
 
     exclude: Annotated[tuple[str, ...], Doc("Patterns of the keys and metrics that tests cannot feed.")] = ()
 
@@ -153,6 +153,22 @@ class CardinalitySpec:
     metrics: Annotated[
         Mapping[str, SeriesLimit], Doc("Limits by name or pattern. The tags of these metrics are accepted.")
     ] = field(default_factory=dict)
+
+
+@spec_class
+class AcceptedQuerySpec:
+    """A known N+1 query."""
+
+    endpoint: Annotated[str, Doc("The endpoint or task as the report names it, or a pattern with *.")]
+    table: Annotated[str, Doc("The table that the report names, or a pattern with *.")]
+
+
+@spec_class
+class NPlusOneSpec:
+    """Which repeated queries fail `sightline run --fail-on n-plus-one`."""
+
+    min_count: Annotated[int, Range(least=2), Doc("So many equal SQL reads in one request or task are a finding.")] = 10
+    accept: Annotated[tuple[AcceptedQuerySpec, ...], Doc("The findings that are listed, but do not fail.")] = ()
 
 
 @spec_class
@@ -190,3 +206,4 @@ class ProjectSpec:
     repository: Annotated[str, Doc("The name that objects record. Default: that of the Git remote `origin`.")] = ""
     coverage: Annotated[CoverageSpec, Doc("For `sightline run` and pytest.")] = field(default_factory=CoverageSpec)
     cardinality: Annotated[CardinalitySpec, Doc("Limits for custom metrics.")] = field(default_factory=CardinalitySpec)
+    n_plus_one: Annotated[NPlusOneSpec, Doc("The limit for repeated queries.")] = field(default_factory=NPlusOneSpec)

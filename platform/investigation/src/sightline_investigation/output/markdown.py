@@ -76,6 +76,8 @@ def _describe_cause(cause: Cause, report: Report) -> Iterator[str]:
     for label, text in (("Action", cause.action), ("Statement", cause.statement), ("Client", cause.client)):
         if text:
             yield f"{label}: {code(text, _MAX_LENGTH)}"
+    if slowest := cause.bottleneck:
+        yield f"Time of {code(slowest.endpoint)}: {code(slowest.text, _MAX_LENGTH)}"
     yield from map(_describe_change, cause.changes)
     for tag in cause.tags:
         owner = f" of {code(tag.service)}" if tag.service else ""

@@ -92,6 +92,7 @@ def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> It
     for change in cause.changes[: 3 if best else 1]:
         yield from _wrap("measure", _describe_change(change, room), room)
     yield from _wrap("query", flat(cause.statement, 5 * room if best else room), room)
+    yield from _describe_bottleneck(cause, room) if best else ()
     yield from _wrap("client", cause.client, room)
     for tag in cause.tags[: 2 if best else 1]:
         owner = f" of {tag.service}" if tag.service else ""
@@ -111,6 +112,11 @@ def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> It
         yield name_link(cause.trigger).lower(), visible(cause.trigger.link)
     if cause.link:
         yield "link", visible(cause.link)
+
+
+def _describe_bottleneck(cause: Cause, room: int) -> Iterator[tuple[str, str]]:
+    if bottleneck := cause.bottleneck:
+        yield from _wrap("time", flat(f"{bottleneck.endpoint}: {bottleneck.text}", 3 * room), room)
 
 
 def _describe_rest(report: Report, room: int) -> Iterator[tuple[str, str]]:

@@ -37,6 +37,7 @@ from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import Comparison, Explanation, compare_periods
 from sightline_investigation.spans.duckdb_tables import MS, Database, open_scratch
 from sightline_investigation.spans.durations import NOISE_MS
+from sightline_investigation.spans.endpoints.analysis import find_bottleneck
 from sightline_investigation.spans.examples import (
     find_error,
     find_log,
@@ -256,6 +257,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     if cause.share and trigger is None and (trigger := _find_restart(comparison, listed[0].finding)):
         cause = replace(cause, confidence="possible")
     released = [trigger.service] if trigger and trigger.kind == "release" else []
+    is_slow = cause.measure == "latency" and part is not None and part.kind in {"time", "repeats"}
     # A place is its own tag, and what does not answer has none.
     has_tags = kind not in {"node", "zone", "tenant"} and cause.changes[0].signal != "no_answer"
     cause = replace(
@@ -270,6 +272,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
         statement=find_statement(sample, name, alike) if is_store else listed[0].finding.statement,
         client=load.client if load and is_store else "",
         trigger=trigger,
+        bottleneck=find_bottleneck(sample, shown.spans) if shown and is_slow else None,
     )
     return add_action(name_stores(cause, stores), comparison.changes)
 

@@ -33,11 +33,14 @@ _STORE_CONNECTION = r"(?i)(\S| - )*([.-]| - )(connect|dial|acquire|getConnection
 
 The Agent takes their names for statements: `pg-pool.connect` becomes `pg - pool.connect`, `redis.dial` `REDIS.DIAL`.
 """
+_SQLALCHEMY = "opentelemetry.instrumentation.sqlalchemy"
 _LONG_STATEMENT = 160
 _MAX_STATEMENT_LENGTH = 300
 _LITERAL = r"''(?:[^''\\]|\\.|'''')*(?:''|$)|\$\$.*?\$\$|\b0x[0-9a-f]+|(^|[^\w$])\d[\d.]*\b|(:\s*)\x22[^\x22]*\x22"
 
 IS_OUTGOING = "kind IN ('client', 'producer')"
+IS_REQUEST = "(entry AND NOT (kind = 'client' AND parent_id <> 0 AND coalesce(type, '') <> 'web'))"
+"""SQL for the spans that a service has served. ddtrace also marks the calls that it gives a service of their own."""
 IS_RENAMED = "(aliased OR entered AND kind = 'client' AND (type = 'http' OR in_handler)) IS true"
 """SQL for a call that has a service name of its own, though the service of its parent has made it.
 
@@ -46,10 +49,11 @@ call, it may be a service whose requests have no span.
 """
 CONNECTS = f"(regexp_full_match(name, '{_CONNECTION}') OR regexp_full_match(resource, '{_CONNECTION}')) IS true"
 """SQL for the spans that only look up a name, open a connection or wait for one."""
-_WITHOUT_VALUES = rf"""trim(regexp_replace(regexp_replace(regexp_replace(
+WITHOUT_VALUES = rf"""trim(regexp_replace(regexp_replace(regexp_replace(
     CASE WHEN system IN {_CACHES} THEN regexp_replace(trim(statement), '(?s)\s.*', ' ?')
         WHEN system IN ('mysql', 'mariadb') THEN replace(statement, '"', '''') ELSE statement END,
     '(?is){_LITERAL}', '\1\2?', 'g'), '(?s)(/\*.*?\*/|\s)+', ' ', 'g'), '\?(, ?\?)+', '?', 'g'))"""
+"""SQL for the `statement` of a `system` without literals and comments. Of a cache's, only the command remains."""
 _COLUMN = r"[\w.\x22`\[\]%$?]+( AS [\w\x22`]+)?"
 _TABLE = r"(?i)\b(?:FROM|JOIN|INTO|UPDATE) [\w.\x22`\[\]]+"
 _SHORTENINGS = (
@@ -75,8 +79,13 @@ def _shorten(statement: str) -> str:
     return f"left({steps}[1], {_MAX_STATEMENT_LENGTH})"
 
 
-STATEMENT = _shorten(_WITHOUT_VALUES)
-"""SQL for the `statement` of a `system` without literals and comments. Of a cache's, only the command remains."""
+STATEMENT = _shorten(WITHOUT_VALUES)
+"""SQL for `WITHOUT_VALUES`, short enough to be read."""
+
+
+def name_node(name: str, caller: str) -> str:
+    """Return SQL for the unique name of a callee with a `system`. Each caller has an embedded database of its own."""
+    return f"if(system = 'sqlite', {name} || ' (' || {caller} || ')', {name})"
 
 
 def name_callees(spans: str, client: str = "service") -> str:
@@ -128,9 +137,11 @@ def find_calls(outgoing: str, entries: str) -> str:
     span with several answers, which are retries or redirects, has a row for each. The roles are:
 
     - `call`: also a connection that failed, unless the call that needed it has a span;
-    - `wrapper`: a client library that uses another, or that repeats a call; the inner spans are the calls;
+    - `wrapper`: a client library that uses another, or that repeats a call; the inner spans are the calls. Fetching a
+      statement's rows is one, too;
     - `connection`: one to a store that was opened before a call;
-    - `part`: any other connection, or the transport of a call that has an outer span, such as a database's HTTP.
+    - `part`: any other connection, the transport of a call that has an outer span, such as a database's HTTP, or
+      SQLAlchemy's span beside the driver's span of the same statement.
 
     Opening a connection is a step of the call that needs it, so counting its span too would count that call twice.
     """
@@ -146,13 +157,17 @@ def find_calls(outgoing: str, entries: str) -> str:
                 OR p.system IS NOT NULL AND coalesce(p.target.address = c.target.address, true)))) AS is_part
         FROM answered c JOIN answered p ON p.trace = c.trace AND p.span_id = c.parent_id GROUP BY ALL
     )
-    SELECT c.*, CASE WHEN answer IS NOT NULL THEN 'call' WHEN i.is_part THEN 'part'
-        WHEN w.span_id IS NOT NULL THEN 'wrapper' WHEN NOT connects THEN 'call'
+    SELECT c.*, CASE WHEN answer IS NOT NULL THEN 'call' WHEN i.is_part OR d.trace IS NOT NULL THEN 'part'
+        WHEN w.span_id IS NOT NULL OR c.system IS NOT NULL AND c.name LIKE '%.query.fetch%' THEN 'wrapper'
+        WHEN NOT connects THEN 'call'
         WHEN error AND f.trace IS NULL AND (kind = 'client' OR c.parent_id <> 0) THEN 'call'
         WHEN system IS NOT NULL AND NOT error THEN 'connection' ELSE 'part' END AS role
     FROM answered c LEFT JOIN inner_spans i ON i.trace = c.trace AND i.span_id = c.span_id
     LEFT JOIN (SELECT DISTINCT trace, parent_id AS span_id FROM inner_spans WHERE NOT is_part AND in_message IS NOT true
         ) w ON w.trace = c.trace AND w.span_id = c.span_id
+    LEFT JOIN (SELECT DISTINCT trace, parent_id, resource FROM answered
+        WHERE system IS NOT NULL AND target.library <> '{_SQLALCHEMY}') d ON d.trace = c.trace
+        AND d.parent_id = if(c.target.library = '{_SQLALCHEMY}', c.parent_id, NULL) AND d.resource = c.resource
     -- Some tracers put a connection beside its call.
     LEFT JOIN (SELECT DISTINCT trace, parent_id, address FROM answered WHERE error AND NOT connects) f
         ON f.trace = c.trace AND f.parent_id = c.parent_id AND f.address = c.address"""

@@ -18,11 +18,11 @@ from numpy.typing import ArrayLike
 from sightline_investigation.model import Change
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.durations import MIN_SLOW, NOISE_MS, describe_part
+from sightline_investigation.spans.endpoints.repeats import MIN_REPEATS
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part, score_rates, score_shares
 
 _MIN_MULTIPLE = 1.5
 """The calls of a request vary with its input, so a smaller rise is no change of behaviour."""
-_MIN_N_PLUS_ONE = 5
 IS_UNNAMED = "regexp_full_match(operation, '(HTTP )?[A-Z]* ?(/?[*]+)?')"
 """SQL for the requests of a proxy, which have one name for all routes. Only their calls tell the routes apart."""
 _BUILD = f"""
@@ -126,7 +126,7 @@ def measure_rise(before: ArrayLike, after: ArrayLike) -> Rise:
 
 def name_repeats(service: str, call: str, times: float, *, is_query: bool) -> str:
     """Return the title of a call that a request makes more often."""
-    if is_query and times >= _MIN_N_PLUS_ONE:
+    if is_query and times >= MIN_REPEATS:
         return f"N+1 in {service}, which runs one query {times:.0f} times a request: {call}"
     return f"{service} {'runs a query more often' if is_query else 'makes more calls'}: {call}"
 

@@ -10,10 +10,12 @@ _PEER_TAGS = {
     "database": ("db.system.name", "db.system"),
     "database_name": ("sql.db", "db.namespace", "db.name"),
     "queue": ("messaging.system",),
+    "library": ("otel.scope.name",),
 }
 _DETAIL_TAGS = {
     "rpc": ("rpc.service", "rpc.method"),
     "statement": ("db.query.text", "db.statement", "sql.query"),
+    "template": ("jinja2.template_name", "django.template.name"),
     "pod": ("k8s.pod.name", "pod_name", "service.instance.id"),
     "node": ("k8s.node.name", "kube_node", "host.name", "_dd.hostname"),
     "zone": ("cloud.availability_zone", "availability-zone", "availability_zone", "zone"),
@@ -40,7 +42,8 @@ def read_targets(spans: str, *, details: bool = False) -> str:
     """Return a subquery that adds the struct `target` to `spans`, which is what follows a FROM. Its values may be NULL.
 
     It has `address` (`host:port`, without HTTP's default ports), `service`, `database` (the system),
-    `database_name` and `queue`. `details` adds `rpc`, `statement`, `pod`, `node`, `zone` and `tenant`.
+    `database_name`, `queue` and `library`. `details` adds `rpc`, `statement`, `template`, `pod`, `node`, `zone` and
+    `tenant`.
     """
     fields = _TAGS if details else _PEER_TAGS
     structure = json.dumps({key: "VARCHAR" for keys in fields.values() for key in keys})
@@ -50,5 +53,6 @@ def read_targets(spans: str, *, details: bool = False) -> str:
         service := {_read_first("service")},
         database := coalesce({_read_first("database")}, {_SQLITE}),
         database_name := {_read_first("database_name")},
-        queue := {_read_first("queue")}) AS target
+        queue := {_read_first("queue")},
+        library := {_read_first("library")}) AS target
     FROM (SELECT *, json_transform(tags, '{structure}') AS found FROM {spans}))"""

@@ -9,6 +9,8 @@ The table `spans` has, besides the columns of the input:
 - `peer`, `called`: the service or address that it calls, and the operation that answered;
 - `store`, `store_kind`, `statement`: the database, cache or queue that it calls, unless that is embedded;
   `system` and `database` are its product and name;
+- `callee_name`, `callee_kind`, `query`, `short_query`: the like for any call, also of an embedded database;
+- `template`: the name of the one that it renders; `step`: the most telling of its name and its resource;
 - `address`, `role`: as in `calls`. The parts of a call are left out, so their time is the call's own;
 - `alias`: the service under which ddtrace sent it, if that is not the one that made the call;
 - `pod`, `node`, `zone`: where it ran; `tenant`: its own, else the first of its trace;
@@ -140,25 +142,34 @@ entries AS (
     WHERE (entry OR entered) AND kind <> 'consumer'),
 found AS (
     SELECT *, coalesce(target.statement, full_resource, label) AS statement
-    FROM ({calls.find_calls("named", "entries")}))
-SELECT id, role, if({calls.IS_RENAMED}, service, NULL) AS alias, system, address, target.database_name AS database,
+    FROM ({calls.find_calls("named", "entries")})),
+queries AS (
+    SELECT system, statement, {calls.WITHOUT_VALUES} AS query, {calls.STATEMENT} AS short_query
+    FROM (SELECT DISTINCT system, statement FROM found WHERE system IS NOT NULL))
+SELECT id, role, query, short_query, found.peer_name AS callee_name, found.store_kind AS callee_kind,
+    if({calls.IS_RENAMED}, service, NULL) AS alias, system, address, target.database_name AS database,
     coalesce(peer_name, if(type = 'http', NULL, alias)) AS peer_name,
     nullif(answer.service, service) AS answered,
     answer.resource AS called,
     -- Getting a connection is mostly waiting for the service's own pool.
     CASE WHEN system <> 'sqlite' AND role = 'call' THEN peer_name END AS store,
     CASE WHEN store IS NOT NULL THEN store_kind END AS store_kind,
-    CASE WHEN store IS NOT NULL THEN {calls.STATEMENT} END AS statement
-FROM found QUALIFY row_number() OVER (PARTITION BY id ORDER BY answer.start_ns DESC, answer) = 1;
+    CASE WHEN store IS NOT NULL THEN short_query END AS statement
+FROM found LEFT JOIN queries USING (system, statement)
+QUALIFY row_number() OVER (PARTITION BY id ORDER BY answer.start_ns DESC, answer) = 1;
 
 DELETE FROM numbered WHERE id IN (SELECT id FROM outgoing WHERE role = 'part') AND id NOT IN (
     SELECT p.id FROM numbered s ANTI JOIN (FROM outgoing WHERE role = 'part') USING (id)
     JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id);
 
 -- Some tracers give the spans of a database or an HTTP library a service of their own, though its user has made them.
-UPDATE numbered SET service = p.service, version = p.version, entry = false FROM numbered p
-WHERE numbered.id IN (SELECT id FROM outgoing WHERE alias IS NOT NULL) AND p.trace = numbered.trace
-    AND p.span_id = numbered.parent_id;
+UPDATE numbered SET service = owner.service, version = owner.version, entry = false FROM (
+    WITH renamed AS (FROM numbered SEMI JOIN (FROM outgoing WHERE alias IS NOT NULL) USING (id))
+    -- One such library may use another.
+    SELECT s.id, p.service, p.version FROM renamed s
+    LEFT JOIN renamed wrapper ON wrapper.trace = s.trace AND wrapper.span_id = s.parent_id
+    JOIN numbered p ON p.trace = s.trace AND p.span_id = coalesce(wrapper.parent_id, s.parent_id)
+) owner WHERE owner.id = numbered.id;
 
 -- Asynchronous frameworks put the span of a handler beside the calls that it waits for, and not above them.
 UPDATE numbered SET parent_id = covered.handler FROM (
@@ -195,6 +206,8 @@ joined AS (
     SELECT s.* EXCLUDE (name, type, target, full_resource) REPLACE (l.entry AS entry), parent, queued, request,
         operation, depth, o.* EXCLUDE (id, answered, called), target.pod, target.node, target.zone, target.rpc,
         coalesce(target.tenant, tenants.first) AS tenant,
+        coalesce(target.template, if(type = 'template', label, NULL)) AS template,
+        if(regexp_matches(s.resource, '^([A-Z]+ )?/') AND contains(name, '.'), name, s.resource) AS step,
         coalesce(children, 0) AS children, greatest(s.duration_ns - coalesce(covered, 0), 0)::BIGINT AS self_ns,
         -- Some tracers give no kind to the span of a call.
         coalesce(o.answered, CASE WHEN NOT l.entry THEN callee END) AS answered,
@@ -212,16 +225,19 @@ by_name AS (
 SELECT s.* EXCLUDE (peer_name, answered, parent_id, rpc) REPLACE (r.during AS during),
     coalesce(answered, CASE WHEN children = 0 AND s.system IS NULL
         THEN nullif(coalesce(a.known, n.known, m.known, s.peer_name), s.service) END) AS peer,
-    coalesce({_DRAW.replace("trace_lo", "s.trace_lo")} < rate, false) AS counted
+    false AS counted
 FROM joined s JOIN numbered r ON r.id = s.request LEFT JOIN by_address a ON a.address = s.address
 LEFT JOIN by_rpc m ON m.rpc = s.rpc AND s.address IS NULL AND s.kind = 'client'
 LEFT JOIN by_name n ON n.service = s.service AND n.operation = s.operation AND n.resource = s.resource
-    AND n.address IS NOT DISTINCT FROM s.address
-LEFT JOIN rates ON rates.service = s.service AND rates.during = r.during;
+    AND n.address IS NOT DISTINCT FROM s.address;
 
 DROP TABLE numbered;
 
 DROP TABLE outgoing
+"""
+_MARK_COUNTED = f"""
+UPDATE spans SET counted = true FROM rates
+WHERE rates.service = spans.service AND rates.during = spans.during AND {_DRAW} < rate
 """
 _REQUESTS = """
 CREATE TABLE requests AS
@@ -235,8 +251,8 @@ def load_sample(source: Database, sample: Database, *, live: bool = False) -> di
     """Fill `spans` and `requests`. Return the totals by service and `during`, with the sample's corrections."""
     source.run(_CHOOSE, max_spans=MAX_LIVE_SPANS if live else MAX_SPANS)
     source.copy("FROM rates", sample, "rates")
-    source.copy(_COPY, sample, "raw")
-    sample.run(_BUILD)
+    copy_traces(source, sample)
+    sample.rows(_MARK_COUNTED)
     corrections = complete_spans(sample)
     sample.rows(_REQUESTS)
     totals = {}
@@ -245,6 +261,12 @@ def load_sample(source: Database, sample: Database, *, live: bool = False) -> di
         failed, left, refused = (min(max(round(count), 0), requests) for count in (errors + added, abandoned, refused))
         totals[service, during] = Totals(spans, requests, failed, latency_ms, left, refused)
     return totals
+
+
+def copy_traces(source: Database, sample: Database) -> None:
+    """Fill `spans` with the traces of the source's table `chosen`, which has `trace_lo` and `weight`."""
+    source.copy(_COPY, sample, "raw")
+    sample.run(_BUILD)
 
 
 def list_stores(sample: Database) -> dict[str, str]:

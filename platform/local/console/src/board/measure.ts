@@ -9,14 +9,22 @@ import {
   queryUnit,
   queryValues,
 } from "../data/series.ts";
-import type { Board, BoardFormula, BoardQuery, BoardRequest, Definition, Unit } from "../data/types.ts";
+import type {
+  Board,
+  BoardFormula,
+  BoardQuery,
+  BoardRequest,
+  Definition,
+  TemplateVariable,
+  Unit,
+} from "../data/types.ts";
 import { CURRENCY_CODES, NO_UNIT } from "../data/units.ts";
 import type { Timeseries } from "../ui/groups.tsx";
 import type { Marker } from "../ui/plot.ts";
 
 const MAX_MARKERS = 50;
 
-export type Variables = { name: string; prefix: string; value: string }[];
+export type Variables = { name: string; prefix: string; values: string[] }[];
 
 /** What a widget is shown for; `from` and `to` in milliseconds. */
 export interface Selection {
@@ -30,23 +38,45 @@ export interface Values {
   rows: ValueRow[];
 }
 
+export const defaultOf = (variable: TemplateVariable): string =>
+  variable.defaults?.join(", ") || variable.default || "*";
+
+/** The address has a variable's values between commas. */
 export function variablesOf(board: Board, query: URLSearchParams): Variables {
   return (board.template_variables ?? []).map((variable) => ({
     name: variable.name,
     prefix: variable.prefix ?? "",
-    value: query.get(`var-${variable.name}`) ?? variable.defaults?.[0] ?? variable.default ?? "*",
+    values: (query.get(`var-${variable.name}`) ?? defaultOf(variable))
+      .split(",")
+      .map((value) => value.trim())
+      .filter(Boolean),
   }));
 }
 
-/** Replace `$name` and `$name.value`. A variable with `*` matches everything. */
+/** Replace `$name` and `$name.value`. A variable with `*` matches everything, and one with several values any of them. */
 export function fillVariables(text: string, variables: Variables): string {
+  // Datadog refuses a metric's filter that has OR beside `,` or `!`.
+  const withFilters = text.replace(/(?<!\bby\s*)\{([^{}]*\$[^{}]*)\}/g, (_, filter: string) => {
+    const filled = replaceNames(filter, variables);
+    if (!filled.includes(" OR ")) return `{${filled}}`;
+    return `{${splitQueries(filled)
+      .map((part) => part.replace(/^!/, "NOT "))
+      .join(" AND ")}}`;
+  });
+  return replaceNames(withFilters, variables);
+}
+
+function replaceNames(text: string, variables: Variables): string {
   const longestFirst = variables.toSorted((one, other) => other.name.length - one.name.length);
   return text.replace(/\$([\w.-]+)/g, (whole, word: string) => {
     const found = longestFirst.find(({ name }) => word.startsWith(name) && !/^\w/.test(word.slice(name.length)));
     if (!found) return whole;
     const rest = word.slice(found.name.length);
-    if (rest.startsWith(".value")) return found.value + rest.slice(".value".length);
-    return (found.prefix && found.value !== "*" ? `${found.prefix}:${found.value}` : found.value) + rest;
+    const isValue = rest.startsWith(".value");
+    const after = isValue ? rest.slice(".value".length) : rest;
+    if (found.values.length === 0 || found.values.includes("*")) return `*${after}`;
+    const terms = found.values.map((value) => (found.prefix && !isValue ? `${found.prefix}:${value}` : value) + after);
+    return terms.length > 1 ? `(${terms.join(" OR ")})` : terms.join();
   });
 }
 

@@ -14,7 +14,15 @@ export class AskError extends Error {
 
 /** Get JSON, or post `body` for it. */
 export async function ask<T>(path: string, signal?: AbortSignal, body?: object): Promise<T> {
-  return (await (await send(body ? "POST" : "GET", path, signal, body)).json()) as T;
+  const text = await (await send(body ? "POST" : "GET", path, signal, body)).text();
+  // A reviver makes parsing several times slower, so it is only used where it may be needed.
+  return JSON.parse(text, /[:,[]-?\d{16,}[,}\]]/.test(text) ? keepDigits : undefined) as T;
+}
+
+/** An integer above 2^53, such as an ID, becomes text, since a number would lose its last digits. */
+function keepDigits(_key: string, value: unknown, context?: { source?: string }): unknown {
+  const source = context?.source ?? "";
+  return /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value;
 }
 
 /** Return the response, or throw an `AskError`. */

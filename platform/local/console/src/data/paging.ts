@@ -1,7 +1,9 @@
 // A list whose first page is live, and whose other pages are loaded on request.
 import { useSignal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
 import { ask } from "./api.ts";
 import { type Live, useHeld, useLive } from "./live.ts";
+import { currentVisit } from "./visits.ts";
 
 interface Source<Page, Row> {
   path: (cursor: string | null) => string;
@@ -26,9 +28,16 @@ export function usePaged<Page, Row>(key: string, source: Source<Page, Row>): Pag
   const held = useHeld(key, live.stale ? null : live.data);
   // Once there is a second page, the first stands still: otherwise rows would fall between the two.
   const loaded = useSignal<{ key: string; pages: Page[]; problem: string } | null>(null);
+  const visit = currentVisit();
+  // After Back, the rows are those that the reader has left, unless they were at the top.
+  useMemo(() => {
+    const isKept = visit.pages.length > 1 || (visit.pages.length > 0 && visit.scroll > 0);
+    if (isKept) loaded.value = { key, pages: visit.pages as Page[], problem: "" };
+  }, [visit]);
   const kept = loaded.value?.key === key ? loaded.value : null;
   const first = held.value ?? live.data;
   const pages = kept?.pages ?? (first ? [first] : []);
+  if (kept || !live.stale) visit.pages = pages;
   const rows = pages.flatMap(source.rows);
   const shown = new Set(rows.map(source.identity));
   const last = pages.at(-1);

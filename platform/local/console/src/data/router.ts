@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals";
 import { withQuery } from "./api.ts";
 import type { Evidence } from "./types.ts";
+import { arrive } from "./visits.ts";
 
 export interface Place {
   path: string[];
@@ -25,6 +26,7 @@ function decoded(text: string): string {
 
 export const place = signal<Place>(read());
 window.addEventListener("hashchange", () => {
+  arrive();
   place.value = read();
 });
 
@@ -37,8 +39,11 @@ export function setQuery(changes: Query, replace = false): void {
   const query = Object.fromEntries(place.value.query);
   const made = link(place.value.path, { ...query, ...changes });
   if (made === location.hash) return;
-  if (replace) history.replaceState(null, "", made);
-  else history.pushState(null, "", made);
+  if (replace) history.replaceState(history.state, "", made);
+  else {
+    history.pushState(null, "", made);
+    arrive();
+  }
   place.value = read();
 }
 

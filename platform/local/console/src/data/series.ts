@@ -39,17 +39,15 @@ export function chooseInterval({ queries, from, to }: Omit<Question, "formulas">
 
 async function post<T>(kind: string, attributes: object, signal: AbortSignal): Promise<T> {
   const body = { data: { type: `${kind}_request`, attributes } };
-  return (await ask<{ data: { attributes: T } }>(`/api/v2/query/${kind}`, signal, body)).data.attributes;
+  return (await ask<{ data: { attributes: T } }>(`${LOCAL}/query/${kind}`, signal, body)).data.attributes;
 }
 
 export async function querySeries(question: Question, interval: number, signal: AbortSignal): Promise<Series[]> {
-  // The first interval is asked for whole: a part of it would look like a rise.
-  const from = question.from - (question.from % (interval * 1000));
   const found = await post<{
     series: { group_tags: string[]; query_index: number }[];
     times: number[];
     values: (number | null)[][];
-  }>("timeseries", { ...question, from, interval: interval * 1000 }, signal);
+  }>("timeseries", { ...question, interval: interval * 1000 }, signal);
   return found.series.map((series, row) => ({
     formula: series.query_index,
     tags: series.group_tags,

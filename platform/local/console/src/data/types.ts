@@ -57,6 +57,8 @@ export interface Counter {
 
 export interface Counters {
   protocols: Record<string, Counter>;
+  /** The last reasons of each protocol. */
+  rejections: Record<string, string[]>;
   store: { lost: number; failed_writes: number; last_failure: string };
   evaluator: { runs: number; failed: number; last_ms: number; every_s: number; last_error: string };
 }
@@ -121,6 +123,8 @@ export interface Unit {
   name: string;
   per: string;
   currency: string;
+  /** Whether the points of its query add up to the total of their time. */
+  adds_up?: boolean;
 }
 
 /** What a monitor compares with its thresholds; `value` is null without data. */
@@ -232,8 +236,12 @@ export interface TraceRow {
   duration_ms: number;
   spans: number;
   services: string[];
+  /** The outcome of the request; `outcome_of` is its service if it is not the root. */
   error: boolean;
   status_code: number | null;
+  outcome_of: string | null;
+  /** Whether any span has failed. */
+  has_errors: boolean;
   fault: string | null;
 }
 
@@ -251,6 +259,12 @@ export interface Span {
   status_code: number | null;
   source: string;
   tags: Record<string, unknown>;
+  /** The store or host that it calls, or else the service whose work it is. */
+  owner: string;
+  /** Whether the request waited for it. */
+  critical: boolean;
+  /** One key for the spans that repeat. */
+  fold: string | null;
 }
 
 export interface LogRow {
@@ -273,6 +287,7 @@ export interface TracePage {
   services: string[];
   spans: Span[];
   logs: LogRow[];
+  shares: { owner: string; share: number }[];
   missing_parents: string[];
 }
 
@@ -309,10 +324,11 @@ export interface ServiceMap {
 }
 
 export interface EventRow {
-  id: number;
+  id: number | string;
   at: number;
   title: string;
-  text: string;
+  /** Its text, rendered and sanitised by the backend. */
+  html: string;
   kind: string;
   monitor_id: string | null;
   state: State | null;
@@ -387,10 +403,18 @@ export interface Widget {
   layout?: { x: number; y: number; width: number; height: number };
 }
 
+export interface TemplateVariable {
+  name: string;
+  prefix?: string | null;
+  default?: string;
+  defaults?: string[];
+  available_values?: string[] | null;
+}
+
 export interface Board {
   id: string;
   title: string;
   description: string | null;
-  template_variables: { name: string; prefix?: string | null; default?: string; defaults?: string[] }[] | null;
+  template_variables: TemplateVariable[] | null;
   widgets: Widget[];
 }

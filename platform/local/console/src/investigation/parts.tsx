@@ -5,7 +5,7 @@ import { link } from "../data/router.ts";
 import { NO_UNIT, amount } from "../data/units.ts";
 import { LinkTraces } from "../trace/links.tsx";
 import { Chart } from "../ui/chart.tsx";
-import { Fact, Panel, Time } from "../ui/parts.tsx";
+import { Fact, Panel, Quoted, Time } from "../ui/parts.tsx";
 import type {
   Change,
   ChangeEvent,
@@ -148,7 +148,7 @@ function Charts({ charts, report, colour }: { charts: Series[]; report: Report; 
 }
 
 export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: number; report: Report }): JSX.Element {
-  const { service, trace, log } = cause;
+  const { service, trace, log, bottleneck } = cause;
   const scope = { env: report.env, from: report.window.start, to: report.window.end };
   return (
     <Panel
@@ -167,6 +167,14 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
                 {owner && ` of ${owner}`} in {ratio(bad)} of bad requests, {ratio(others)} of others
               </Fact>
             ))}
+            {bottleneck && (
+              <Fact name="Endpoint">
+                <a href={link(["services", bottleneck.service, bottleneck.endpoint], scope)}>{bottleneck.endpoint}</a>
+                <div>
+                  <Quoted text={bottleneck.text} />
+                </div>
+              </Fact>
+            )}
             <Fact name="Path">{cause.path.length > 1 && cause.path.join(" → ")}</Fact>
             {trace && (
               <Fact name="Example">

@@ -67,6 +67,7 @@ export interface Verdict {
 }
 
 export interface RankedCause extends Verdict {
+  bottleneck: { service: string; endpoint: string; text: string } | null;
   service: string;
   kind: CauseKind;
   path: string[];

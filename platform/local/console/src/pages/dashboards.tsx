@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { WidgetView } from "../board/widget.tsx";
-import { variablesOf } from "../board/measure.ts";
+import { defaultOf, variablesOf } from "../board/measure.ts";
 import { useLive } from "../data/live.ts";
 import { rangeOf } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
@@ -63,7 +63,8 @@ export function DashboardPage({ id }: { id: string }): JSX.Element {
                     key={each.name}
                     name={`var-${each.name}`}
                     label={each.name}
-                    placeholder={each.defaults?.[0] ?? each.default ?? "*"}
+                    placeholder={defaultOf(each)}
+                    options={each.available_values}
                   />
                 ))}
               </Filters>

@@ -3,7 +3,7 @@ import { LOCAL } from "../data/api.ts";
 import { exact, ms } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import type { Counter, Counters } from "../data/types.ts";
-import { Loaded, Panel } from "../ui/parts.tsx";
+import { Fact, Loaded, Panel } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { Heading, total } from "../ui/shell.tsx";
 
@@ -43,6 +43,15 @@ export function IntakePage(): JSX.Element {
                   </tfoot>
                 </table>
               </Scroll>
+              {Object.entries(data.rejections).map(([name, reasons]) => (
+                <dl key={name} class="pairs">
+                  {reasons.map((reason) => (
+                    <Fact key={reason} name={`${name} rejected`}>
+                      {reason}
+                    </Fact>
+                  ))}
+                </dl>
+              ))}
             </Panel>
             <Panel title="Store">
               <dl class="pairs">

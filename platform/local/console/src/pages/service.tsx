@@ -1,11 +1,11 @@
-// A service over time: requests, errors and durations, also by version and operation; its errors, callers and dependencies.
+// A service over time: requests, errors and durations, also by version and endpoint; its errors, callers and dependencies.
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { count, ms, percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
-import { resourceTerm } from "../data/search.ts";
+import { Endpoints, Statements } from "../service/endpoints.tsx";
 import { Related } from "../service/related.tsx";
 import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
 import type { ServicePage as Page } from "../service/types.ts";
@@ -16,36 +16,46 @@ import { Empty, Loaded, Panel, Time } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
+const MAX_VERSIONS = 50;
+
 export function ServicePage({ id }: { id: string }): JSX.Element {
   const range = rangeOf(place.value.query, 3600);
   const env = place.value.query.get("env");
   const path = withQuery(`${LOCAL}/service`, { name: id, env, ...windowQuery(range) });
   const live = useLive<Page>(path, () => path);
   const among = { service: id, env, ...rangeQuery(range) };
+  const asCallee = live.data?.callers.find((edge) => edge.to_kind !== "service");
   return (
     <>
-      <Heading title={id} crumb={["Services", "#/"]}>
-        <a class="button primary" href={link(["investigation"], { service: id, env, from: range.from, to: range.to })}>
-          Investigate
-        </a>
+      <Heading title={asCallee?.to_title ?? id} crumb={["Services", "#/"]}>
+        {!asCallee && (
+          <a
+            class="button primary"
+            href={link(["investigation"], { service: id, env, from: range.from, to: range.to })}
+          >
+            Investigate
+          </a>
+        )}
         <a class="button" href={link(["traces"], among)}>
           Traces
         </a>
-        <a class="button" href={link(["logs"], among)}>
-          Logs
-        </a>
+        {!asCallee && (
+          <a class="button" href={link(["logs"], among)}>
+            Logs
+          </a>
+        )}
         <RangePicker range={range} />
       </Heading>
       <Filters label="Service">
         <EnvChoice />
       </Filters>
       <Related services={[id]} env={env} range={rangeQuery(range)} />
-      <Loaded live={live}>{(page) => <Detail page={page} among={among} />}</Loaded>
+      <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
     </>
   );
 }
 
-function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1] }): JSX.Element {
+function Detail({ page }: { page: Page }): JSX.Element {
   const unanswered = page.callers.reduce((sum, edge) => sum + edge.unanswered, 0);
   const callers = <Table title="Callers" rows={page.callers} columns={{ Caller: linkTo("from"), ...CALLS }} />;
   return (
@@ -57,18 +67,23 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
       )}
       {page.points.length === 0 ? (
         <>
-          <Panel>
-            {page.callers.length > 0 ? (
-              <Empty title="No spans of its own in this time range">It is known from its callers.</Empty>
-            ) : (
-              <Empty title="No requests in this time range">Try a longer time range.</Empty>
-            )}
-          </Panel>
+          {page.statements.length > 0 ? (
+            <Statements page={page} />
+          ) : (
+            <Panel>
+              {page.callers.length > 0 ? (
+                <Empty title="No spans of its own in this time range">It is known from its callers.</Empty>
+              ) : (
+                <Empty title="No requests in this time range">Try a longer time range.</Empty>
+              )}
+            </Panel>
+          )}
           {callers}
         </>
       ) : (
         <>
           <Charts page={page} />
+          <Endpoints page={page} />
           <ErrorGroups page={page} />
           <div class="halves">
             {callers}
@@ -76,22 +91,13 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
           </div>
           <Table
             title="Versions"
+            note={page.versions.length === MAX_VERSIONS && `The newest ${MAX_VERSIONS}`}
             rows={page.versions}
             columns={{
               Version: (row) => row.version ?? "not set",
               ...REQUESTS,
               "First seen": (row) => <Time at={row.first_seen} />,
               "Last seen": (row) => <Time at={row.last_seen} />,
-            }}
-          />
-          <Table
-            title="Operations"
-            rows={page.resources}
-            columns={{
-              Operation: (row) => (
-                <a href={link(["traces"], { ...among, q: resourceTerm(row.resource) })}>{row.resource}</a>
-              ),
-              ...REQUESTS,
             }}
           />
         </>
@@ -101,15 +107,16 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
 }
 
 function Charts({ page }: { page: Page }): JSX.Element {
+  const since = page.now - page.window_s * 1000;
   const end = Math.floor(page.now / 1000) - 1;
   const column = (pick: (point: Page["points"][number]) => number): (number | null)[] =>
     onGrid(
-      end - page.window_s,
+      since / 1000,
       end,
       page.width_s,
       page.points.map((point) => [point[0], pick(point)]),
     ).values;
-  const { seconds } = onGrid(end - page.window_s, end, page.width_s, []);
+  const { seconds } = onGrid(since / 1000, end, page.width_s, []);
   const failed = column((point) => point[2]);
   const markers = page.deployments.map(({ at, version, source }) => ({
     at,
@@ -123,6 +130,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
           <Chart
             label="Requests"
             seconds={seconds}
+            since={since}
             until={page.now}
             markers={markers}
             lines={[
@@ -132,8 +140,15 @@ function Charts({ page }: { page: Page }): JSX.Element {
                 colour: "--bad-fill",
                 kind: "bars",
                 told: failed,
+                addsUp: true,
               },
-              { label: "succeeded", values: column((point) => point[1] - point[2]), colour: "--hue9", kind: "bars" },
+              {
+                label: "succeeded",
+                values: column((point) => point[1] - point[2]),
+                colour: "--hue9",
+                kind: "bars",
+                addsUp: true,
+              },
             ]}
             show={count}
             least={1}
@@ -145,6 +160,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
           <Chart
             label="Errors"
             seconds={seconds}
+            since={since}
             until={page.now}
             markers={markers}
             lines={[
@@ -165,6 +181,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
           <Chart
             label="Durations"
             seconds={seconds}
+            since={since}
             until={page.now}
             markers={markers}
             lines={[

@@ -11,7 +11,7 @@ import { BEFORE_MS, Related } from "../service/related.tsx";
 import { Loaded, Time, Waiting } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
 import { Detail, ErrorPanel } from "../trace/detail.tsx";
-import { type Tree, grow, searchText, shares } from "../trace/tree.ts";
+import { type Tree, grow, searchText } from "../trace/tree.ts";
 import { View } from "../trace/view.ts";
 import { Waterfall } from "../trace/waterfall.tsx";
 
@@ -58,7 +58,7 @@ export function TracePage({ id }: { id: string }): JSX.Element {
 
 function Whole({ page }: { page: Page }): JSX.Element {
   const tree = useMemo(() => grow(page), [page]);
-  const view = useMemo(() => new View(), []);
+  const view = useMemo(() => new View(tree), []);
   view.wholeNs = page.duration_ns;
   const active = useComputed(() => view.active.value).value;
   const row = active === null ? undefined : view.rows(tree).find((each) => each.id === active);
@@ -71,6 +71,9 @@ function Whole({ page }: { page: Page }): JSX.Element {
         <div>
           <Waterfall tree={tree} view={view} />
           {row && <ErrorPanel item={row.item} />}
+          <p class="muted path-key">
+            <i aria-hidden="true" /> The request waited for the spans with a line.
+          </p>
         </div>
         {row && <Detail item={row.item} page={page} />}
       </div>
@@ -86,7 +89,6 @@ function Whole({ page }: { page: Page }): JSX.Element {
 }
 
 function Summary({ page, tree }: { page: Page; tree: Tree }): JSX.Element {
-  const parts = shares(tree);
   return (
     <div class="headline trace">
       <dl>
@@ -115,12 +117,12 @@ function Summary({ page, tree }: { page: Page; tree: Tree }): JSX.Element {
       </dl>
       <div class="shares">
         <div class="strip" aria-hidden="true">
-          {parts.map(([name, share]) => (
+          {page.shares.map(({ owner: name, share }) => (
             <i key={name} class={`hue${hue(name)}`} style={{ width: `${share * 100}%` }} />
           ))}
         </div>
-        <ul aria-label="Time by service">
-          {parts.map(([name, share]) => (
+        <ul aria-label="Time by service, store and host">
+          {page.shares.map(({ owner: name, share }) => (
             <li key={name}>
               <i class={`chip hue${hue(name)}`} aria-hidden="true" />
               <span>{name}</span> <b>{percent(share * 100, share < 0.1 ? 1 : 0)}</b>
@@ -142,12 +144,14 @@ function Toolbar({ tree, view, logs }: { tree: Tree; view: View; logs: number })
   const wanted = useSignal("");
   const hits = useComputed(() => {
     const text = wanted.value.trim().toLowerCase();
-    return text ? tree.ordered.filter((node) => searchText(node.span).includes(text)).map((node) => node.id) : [];
+    return text
+      ? tree.ordered.filter((node) => !node.fold && searchText(node.span).includes(text)).map((node) => node.id)
+      : [];
   }).value;
   const next = (step: 1 | -1): void => {
     const at = hits.indexOf(view.active.value ?? "");
-    const found = hits.at((at + step) % hits.length);
-    if (found) view.reveal(tree, found);
+    const found = hits.at((Math.max(at, step > 0 ? -1 : 0) + step) % hits.length);
+    if (found) view.reveal(tree, found, false);
   };
   return (
     <div class="toolbar" role="group" aria-label="Trace waterfall">
@@ -156,6 +160,13 @@ function Toolbar({ tree, view, logs }: { tree: Tree; view: View; logs: number })
       </button>
       <button type="button" disabled={tree.errors.length === 0} onClick={() => view.error(tree, 1)}>
         ↓ Next error
+      </button>
+      <button
+        type="button"
+        title="The span with the most self time. Key on a row: l"
+        onClick={() => view.longest(tree)}
+      >
+        Longest span
       </button>
       <button type="button" onClick={() => view.expandAll()}>
         Expand all

@@ -189,9 +189,11 @@ function Rows({ rows, byDuration }: { rows: TraceRow[]; byDuration: boolean }): 
 
 function Outcome({ row }: { row: TraceRow }): JSX.Element {
   const status = row.status_code === null ? "" : ` ${row.status_code}`;
+  const note = row.outcome_of ? `in ${row.outcome_of}` : !row.error && row.has_errors && "with an inner error";
   return (
     <>
       {row.error ? <span class="bad-text">▲ error{status}</span> : <span class="muted">ok{status}</span>}
+      {note && <span class="muted outcome-note"> {note}</span>}
       {row.fault && (
         <span class="fault" title="Injected fault">
           {row.fault}

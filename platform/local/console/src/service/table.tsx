@@ -9,7 +9,7 @@ import type { Edge, Requests } from "./types.ts";
 /** The content of each column, by its heading. */
 type Columns<T> = Record<string, (row: T) => ComponentChildren>;
 
-const failed = (share: number): JSX.Element => <span class={errorTone(share)}>{ratio(share)}</span>;
+export const failed = (share: number): JSX.Element => <span class={errorTone(share)}>{ratio(share)}</span>;
 
 export const REQUESTS: Columns<Requests> = {
   Requests: (row) => count(row.requests),
@@ -27,21 +27,38 @@ export const CALLS: Columns<Edge> = {
 /** A link to one end of an edge, with the time range and environment of this page. */
 export function linkTo(end: "from" | "to"): (edge: Edge) => JSX.Element {
   return (edge) => (
-    <a href={link(["services", edge[end]], { ...Object.fromEntries(place.value.query), service: null })}>
-      {edge[`${end}_kind`] === "service" ? <ServiceName name={edge[end]} /> : edge[end]}
+    <a
+      href={link(["services", edge[end]], {
+        ...Object.fromEntries(place.value.query),
+        service: null,
+        version: null,
+        baseline: null,
+      })}
+    >
+      {edge[`${end}_kind`] === "service" ? (
+        <ServiceName name={edge[end]} />
+      ) : (
+        (end === "to" && edge.to_title) || edge[end]
+      )}
     </a>
   );
 }
 
-/** A panel with a table, whose first `names` columns are text. */
+/** A panel with a table, whose first `names` columns are text. It shows the first rows, in the given `order`. */
 export function Table<T>(props: {
   title: string;
   rows: T[];
   columns: Columns<NoInfer<T>>;
   names?: number;
   note?: ComponentChildren;
+  /** What stands above the table. */
+  lead?: ComponentChildren;
+  limit?: number;
+  /** On a phone, each row's name has a line of its own above the numbers. */
+  stacks?: boolean;
+  order?: (one: T, other: T) => number;
 }): JSX.Element {
-  const { title, rows, columns, names = 1, note } = props;
+  const { title, rows, columns, names = 1, note, limit = 50, order = () => 0 } = props;
   if (rows.length === 0)
     return (
       <Panel title={title}>
@@ -50,10 +67,11 @@ export function Table<T>(props: {
     );
   return (
     <Panel title={title} aside={note}>
-      <Limited items={rows} limit={50}>
+      {props.lead}
+      <Limited items={rows} limit={limit}>
         {(shown) => (
           <Scroll label={title}>
-            <table class="rows">
+            <table class={props.stacks ? "rows stacks" : "rows"}>
               <thead>
                 <tr>
                   {Object.keys(columns).map((name, at) => (
@@ -64,15 +82,17 @@ export function Table<T>(props: {
                 </tr>
               </thead>
               <tbody>
-                {shown.map((row) => (
+                {shown.toSorted(order).map((row) => (
                   <tr>
-                    {Object.values(columns).map((show, at) =>
+                    {Object.entries(columns).map(([name, show], at) =>
                       at < names ? (
                         <th scope="row" class={names > 1 ? "" : "wrap"}>
                           {show(row)}
                         </th>
                       ) : (
-                        <td class="num">{show(row)}</td>
+                        <td class="num" data-name={name}>
+                          {show(row)}
+                        </td>
                       ),
                     )}
                   </tr>

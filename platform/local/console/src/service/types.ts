@@ -1,12 +1,31 @@
 import type { ServiceMap } from "../data/types.ts";
 
-export type Edge = ServiceMap["edges"][number];
+/** On a service's page, `to_title` has a store's kind and name. */
+export type Edge = ServiceMap["edges"][number] & { to_title?: string };
 
 export interface Requests {
   requests: number;
   errors: number;
   p50_ms: number;
   p95_ms: number;
+}
+
+export interface EndpointRow extends Requests {
+  resource: string;
+  time_ms: number;
+  /** Its medians, and the version if they are those of two versions. */
+  slower: { before_ms: number; after_ms: number; version: string | null } | null;
+}
+
+export interface StatementRow {
+  statement: string;
+  calls: number;
+  errors: number;
+  time_ms: number;
+  p95_ms: number;
+  callers: string[];
+  trace_id: string;
+  span_id: string;
 }
 
 export interface ServicePage {
@@ -16,7 +35,11 @@ export interface ServicePage {
   width_s: number;
   /** Second, requests, errors, p50, p95, p99 in milliseconds. */
   points: [number, number, number, number, number, number][];
-  resources: (Requests & { resource: string })[];
+  /** The worst first, by time or by errors; so are the statements of a store and the operations of a host. */
+  endpoints: EndpointRow[];
+  endpoint_count: number;
+  statements: StatementRow[];
+  statement_count: number;
   /** The duration of all requests together. */
   time_ms: number;
   versions: (Requests & { version: string | null; first_seen: number; last_seen: number })[];

@@ -1,6 +1,6 @@
 // The details of a span or log line.
 import type { JSX } from "preact";
-import { clock, ms, text } from "../data/format.ts";
+import { clock, ms, plural, text } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import { resourceTerm } from "../data/search.ts";
 import type { LogRow, TracePage } from "../data/types.ts";
@@ -72,7 +72,14 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
         <Pair name="operation" value={span.name} />
         <Pair name="kind" value={`${span.kind}${span.type && span.type !== span.kind ? `, ${span.type}` : ""}`} />
         <Pair name="start" value={`+${ms(span.start_offset_ns / 1e6)}`} />
-        <Pair name="duration" value={`${ms(span.duration_ns / 1e6)}, ${ms(node.selfNs / 1e6)} self time`} />
+        {node.fold ? (
+          <Pair
+            name="repeated"
+            value={`${plural(node.fold.count, "span")}, ${ms(node.fold.sumNs / 1e6)} together; this is the first`}
+          />
+        ) : (
+          <Pair name="duration" value={`${ms(span.duration_ns / 1e6)}, ${ms(node.selfNs / 1e6)} self time`} />
+        )}
         <Pair name="source" value={span.source} />
         <Pair name="span ID" value={span.span_id} />
       </dl>
@@ -80,6 +87,11 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
         <a href={link(["traces"], { service: span.service, q: resourceTerm(span.resource), from: from - 840_000, to })}>
           Similar traces
         </a>
+        {["server", "consumer"].includes(span.kind) && (
+          <a href={link(["services", span.service, span.resource], { from: from - 840_000, to })}>
+            Time of this endpoint
+          </a>
+        )}
         <a href={link(["logs"], { service: span.service, from, to })}>Logs at this time</a>
       </p>
       {logs.length > 0 && (

@@ -13,6 +13,8 @@ export interface Node {
   spansBelow: number;
   selfNs: number;
   depth: number;
+  /** If the row stands for repeated spans, which are its items: their number and their summed duration. */
+  fold?: { count: number; sumNs: number };
 }
 
 export type Item = { kind: "span"; node: Node } | { kind: "log"; log: LogRow; id: string; offsetNs: number };
@@ -71,16 +73,49 @@ export function grow(page: TracePage): Tree {
   const byTime = (one: Item, other: Item): number => offsetOf(one) - offsetOf(other);
   roots.sort(byTime);
   for (const node of nodes.values()) node.items.sort(byTime);
-  const ordered = preorder(roots);
-  for (const node of ordered.toReversed()) {
+  for (const node of [...nodes.values()]) {
     node.selfNs = selfTime(node);
+    node.items = fold(node.items, node, nodes);
+  }
+  const top = fold(roots, null, nodes);
+  const ordered = preorder(top);
+  for (const node of ordered.toReversed()) {
     if (!node.parent) continue;
     node.parent.errorsBelow += node.errorsBelow + (node.span.error ? 1 : 0);
-    node.parent.spansBelow += node.spansBelow + 1;
+    node.parent.spansBelow += node.spansBelow + (node.fold ? 0 : 1);
   }
-  for (const node of ordered) node.depth = node.parent ? node.parent.depth + 1 : 0;
+  for (const node of ordered) node.depth = node.parent ? node.parent.depth + (node.fold ? 0 : 1) : 0;
   const errors = ordered.filter((node) => node.span.error).sort((one, other) => other.depth - one.depth);
-  return { roots, nodes, ordered, errors };
+  return { roots: top, nodes, ordered, errors };
+}
+
+/** Put the items of each fold below a new row, in the place of the first. */
+function fold(items: Item[], parent: Node | null, nodes: Map<string, Node>): Item[] {
+  const groups = Map.groupBy(items, (item) => (item.kind === "span" && item.node.span.fold) || item);
+  return [...groups.values()].flatMap((group): Item[] => {
+    const members = group.flatMap((item) => (item.kind === "span" ? item.node : []));
+    const [first, second] = members;
+    if (!first || !second) return group;
+    const spans = members.map((member) => member.span);
+    const end = spans.reduce((last, span) => Math.max(last, span.start_offset_ns + span.duration_ns), 0);
+    const critical = spans.some((span) => span.critical);
+    const node: Node = {
+      ...first,
+      id: `fold-${first.id}`,
+      span: { ...first.span, duration_ns: end - first.span.start_offset_ns, error: false, critical },
+      parent,
+      items: group,
+      fold: { count: spans.length, sumNs: spans.reduce((sum, span) => sum + span.duration_ns, 0) },
+    };
+    for (const member of members) member.parent = node;
+    nodes.set(node.id, node);
+    return [{ kind: "span", node }];
+  });
+}
+
+/** The span with the most self time. */
+export function findLongest(tree: Tree): Node | undefined {
+  return tree.ordered.filter((node) => !node.fold).toSorted((one, other) => other.selfNs - one.selfNs)[0];
 }
 
 /** Whether `node` is above `parent` already: hanging it below would close a circle. */
@@ -161,19 +196,6 @@ export function above(node: Node): string[] {
   const found: string[] = [];
   for (let each = node.parent; each; each = each.parent) found.push(each.id);
   return found;
-}
-
-/** Each service's share of the time that spans ran by themselves, most first. */
-export function shares(tree: Tree): [string, number][] {
-  const sums = new Map<string, number>();
-  let all = 0;
-  for (const node of tree.ordered) {
-    sums.set(node.span.service, (sums.get(node.span.service) ?? 0) + node.selfNs);
-    all += node.selfNs;
-  }
-  return [...sums]
-    .map(([name, ns]): [string, number] => [name, all ? ns / all : 0])
-    .sort((one, other) => other[1] - one[1]);
 }
 
 export function searchText(span: Span): string {

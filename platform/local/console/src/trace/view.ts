@@ -1,7 +1,7 @@
 // What the reader has opened, chosen and looks for on one trace, and the steps between.
 import { type Signal, batch, signal } from "@preact/signals";
 import { place, setQuery } from "../data/router.ts";
-import { type Row, type Tree, above, hasBelow, nextError, rowsOf } from "./tree.ts";
+import { type Row, type Tree, above, findLongest, hasBelow, nextError, rowsOf } from "./tree.ts";
 
 /** A part of the trace's time, in nanoseconds from its start. */
 export interface Zoom {
@@ -12,11 +12,14 @@ export interface Zoom {
 const SHORTEST_NS = 1000;
 
 export class View {
-  readonly collapsed: Signal<ReadonlySet<string>> = signal(new Set<string>());
+  readonly collapsed: Signal<ReadonlySet<string>>;
   readonly logs = signal(true);
   readonly active: Signal<string | null>;
-  /** Raised when the active row must be brought into sight and take the focus. */
+  /** Raised when the active row must be brought into sight. */
   readonly moved = signal(0);
+
+  /** Whether that row also takes the focus, which a search keeps in its field. */
+  takesFocus = true;
 
   private visitedError = false;
 
@@ -25,9 +28,12 @@ export class View {
   /** The duration of the trace, which grows with late spans. */
   wholeNs = 0;
 
-  constructor() {
+  constructor(tree: Tree) {
     const { query } = place.peek();
     this.active = signal(query.get("span"));
+    const linked = tree.nodes.get(query.get("span") ?? "");
+    const open = new Set(linked ? above(linked) : []);
+    this.collapsed = signal(new Set(tree.ordered.filter(({ id, fold }) => fold && !open.has(id)).map(({ id }) => id)));
     const [, from, length] = /^(\d{1,16})_([1-9]\d{0,15})$/.exec(query.get("zoom") ?? "") ?? [];
     if (length) this.zoom.value = { from: Number(from), length: Number(length) };
   }
@@ -63,7 +69,8 @@ export class View {
     return rowsOf(tree, { collapsed: this.collapsed.value, logs: this.logs.value });
   }
 
-  choose(id: string): void {
+  choose(id: string, takesFocus = true): void {
+    this.takesFocus = takesFocus;
     batch(() => {
       this.active.value = id;
       this.moved.value += 1;
@@ -79,12 +86,16 @@ export class View {
   }
 
   /** Open what hides a span, and go there. */
-  reveal(tree: Tree, id: string): void {
+  reveal(tree: Tree, id: string, takesFocus = true): void {
     const node = tree.nodes.get(id);
     if (!node) return;
     const hiding = new Set(above(node));
     this.collapsed.value = new Set([...this.collapsed.value].filter((each) => !hiding.has(each)));
-    this.choose(id);
+    this.choose(id, takesFocus);
+  }
+
+  longest(tree: Tree): void {
+    this.reveal(tree, findLongest(tree)?.id ?? "");
   }
 
   error(tree: Tree, step: 1 | -1): void {
@@ -140,6 +151,7 @@ export class View {
       " ": () => below && this.toggle(row.id, !open),
       n: () => this.error(tree, 1),
       p: () => this.error(tree, -1),
+      l: () => this.longest(tree),
       z: () => this.zoomToSpan(tree),
       w: () => this.zoomToPart(0.25, 0.75),
       s: () => this.zoomToPart(-0.5, 1.5),

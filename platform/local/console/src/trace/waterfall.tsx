@@ -3,7 +3,7 @@ import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { hue } from "../data/contents.ts";
-import { clock, ms, plural } from "../data/format.ts";
+import { clock, exact, ms, plural } from "../data/format.ts";
 import { LogText } from "../ui/log.tsx";
 import { dragToZoom } from "./drag.ts";
 import { type Row, type Tree, hasBelow } from "./tree.ts";
@@ -45,7 +45,8 @@ export function Waterfall({ tree, view }: { tree: Tree; view: View }): JSX.Eleme
       element.scrollTop = at + rowHeight - element.clientHeight + room;
     }
     top.value = element.scrollTop;
-    if (moved > 0) element.querySelector<HTMLElement>('[tabindex="0"]')?.focus({ preventScroll: true });
+    if (moved > 0 && view.takesFocus)
+      element.querySelector<HTMLElement>('[tabindex="0"]')?.focus({ preventScroll: true });
   }, [moved]);
 
   const first = Math.max(0, Math.floor(top.value / rowHeight) - AROUND);
@@ -147,9 +148,12 @@ function Line({ row, index, style, active, view }: LineProps): JSX.Element {
         {row.item.kind === "span" ? <SpanName row={row} open={open} below={below} /> : <LogName row={row} />}
       </div>
       <div role="gridcell" class="num took">
-        {row.item.kind === "span" ? ms(row.item.node.span.duration_ns / 1e6) : `+${ms(row.item.offsetNs / 1e6)}`}
+        {row.item.kind === "span"
+          ? ms((row.item.node.fold?.sumNs ?? row.item.node.span.duration_ns) / 1e6)
+          : `+${ms(row.item.offsetNs / 1e6)}`}
       </div>
       <div role="gridcell" class="line">
+        {row.item.kind === "span" && row.item.node.span.critical && <span class="hidden">waited for</span>}
         <Bar row={row} visible={view.visible} />
       </div>
     </div>
@@ -158,11 +162,12 @@ function Line({ row, index, style, active, view }: LineProps): JSX.Element {
 
 function SpanName({ row, open, below }: { row: Row; open: boolean; below: boolean }): JSX.Element | null {
   if (row.item.kind !== "span") return null;
-  const { span, errorsBelow, spansBelow } = row.item.node;
+  const { span, errorsBelow, spansBelow, fold } = row.item.node;
   return (
     <>
-      <i class={`chip hue${hue(span.service)}`} aria-hidden="true" />
+      <i class={`chip hue${hue(span.owner)}`} aria-hidden="true" />
       <b>{span.service}</b>
+      {fold && <span class="flag repeats">{exact(fold.count)} ×</span>}
       <span class="resource" title={span.resource}>
         {span.resource}
       </span>
@@ -173,8 +178,13 @@ function SpanName({ row, open, below }: { row: Row; open: boolean; below: boolea
       )}
       {below && !open && (
         <span class="flag muted">
-          {errorsBelow > 0 && <span class="bad-text">▲ {plural(errorsBelow, "error")} in </span>}
-          {spansBelow > 0 && `${plural(spansBelow, "span")} hidden`}
+          {errorsBelow > 0 && (
+            <span class="bad-text">
+              ▲ {plural(errorsBelow, "error")}
+              {spansBelow > (fold?.count ?? 0) && " in "}
+            </span>
+          )}
+          {spansBelow > (fold?.count ?? 0) && `${plural(spansBelow, "span")} hidden`}
         </span>
       )}
     </>
@@ -204,7 +214,7 @@ function Bar({ row: { item }, visible }: { row: Row; visible: Zoom }): JSX.Eleme
   const left = Math.max(start, 0);
   return (
     <i
-      class={`bar hue${hue(item.node.span.service)}`}
+      class={`bar hue${hue(item.node.span.owner)}${item.node.span.critical ? " critical" : ""}`}
       style={{ left: `${left}%`, width: `max(2px, ${Math.min(end, 100) - left}%)` }}
     />
   );

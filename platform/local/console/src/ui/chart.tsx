@@ -3,11 +3,11 @@ import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useContext, useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
-import { moment, period } from "../data/format.ts";
+import { count, exact, moment, period } from "../data/format.ts";
 import { painted } from "../data/settings.ts";
 import { TracesAt } from "../trace/links.tsx";
 import { Fold } from "./parts.tsx";
-import { type ChartProps, options } from "./plot.ts";
+import { type ChartProps, type Line, options } from "./plot.ts";
 import { Scroll } from "./scroll.tsx";
 
 // Services send their data every ten seconds or sooner.
@@ -25,7 +25,18 @@ function countComplete(props: ChartProps): number {
   return props.seconds.filter((second) => second + stepOf(props) <= end).length;
 }
 
-/** An incomplete interval would look like a fall. It is only drawn where no value stands right before it. */
+/** The second at which an interval's data begins. */
+const startOf = ({ seconds, since }: ChartProps, index: number): number =>
+  Math.max(seconds[index] ?? 0, Math.floor((since ?? 0) / 1000));
+const isIncomplete = (props: ChartProps & { complete: number }, index: number): boolean =>
+  index >= props.complete || startOf(props, index) > (props.seconds[index] ?? 0);
+
+function formatExactly(line: Line, props: ChartProps): (value: number) => string {
+  const show = line.showExactly ?? line.show ?? props.show;
+  return show === count ? exact : show;
+}
+
+/** An incomplete interval would look like a rise or a fall. It is only drawn where no value stands right beside it. */
 export function Chart(props: ChartProps): JSX.Element {
   const tracesAt = useContext(TracesAt);
   const complete = countComplete(props);
@@ -33,12 +44,20 @@ export function Chart(props: ChartProps): JSX.Element {
   const drawn = first < 0 ? props.seconds.length : first;
   if (!props.seconds.some((_, index) => hasValue(props, index)))
     return <div class="chart-empty">No data in this time range.</div>;
-  const lines = props.lines.map((line) => ({ ...line, values: line.values.slice(0, drawn) }));
+  const hidesFirst = isIncomplete({ ...props, complete: 1 }, 0) && drawn > 1 && hasValue(props, 1);
+  const lines = props.lines.map((line) => ({
+    ...line,
+    values: line.values.slice(0, drawn).map((value, index) => (index === 0 && hidesFirst ? null : value)),
+  }));
+  const totals = props.lines.map((line) => {
+    const sum = (line.told ?? line.values).reduce((total: number, value) => total + (value ?? 0), 0);
+    return line.addsUp && formatExactly(line, props)(sum);
+  });
   const markers = (props.markers ?? []).filter(
     ({ at }) => at / 1000 >= (props.seconds[0] ?? 0) && at / 1000 <= (props.seconds.at(-1) ?? 0) + stepOf(props),
   );
   const length = props.atMoments ? 0 : stepOf(props);
-  const linkPoint = tracesAt && ((second: number) => tracesAt(second, second + length));
+  const linkPoint = tracesAt && ((second: number) => tracesAt(Math.max(second, startOf(props, 0)), second + length));
   return (
     <figure class="chart" aria-label={props.label}>
       <Plot
@@ -47,12 +66,13 @@ export function Chart(props: ChartProps): JSX.Element {
         lines={lines}
         markers={markers}
         complete={complete}
+        totals={totals}
         linkPoint={linkPoint}
       />
       {tracesAt && (
         <a
           class="chart-traces"
-          href={tracesAt(props.seconds[0] ?? 0, (props.seconds.at(-1) ?? 0) + length)}
+          href={tracesAt(startOf(props, 0), (props.seconds.at(-1) ?? 0) + length)}
           aria-label={`Traces of this time: ${props.label}`}
         >
           Traces of this time
@@ -65,7 +85,7 @@ export function Chart(props: ChartProps): JSX.Element {
   );
 }
 
-function Plot(props: ChartProps & { complete: number }): JSX.Element {
+function Plot(props: ChartProps & { complete: number; totals: (string | false | undefined)[] }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const latest = useRef(props);
@@ -99,10 +119,11 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
   return (
     <>
       <figcaption>
-        {props.lines.map((line) => (
+        {props.lines.map((line, position) => (
           <span key={line.label} class="key">
             <i style={{ background: `var(${line.colour})` }} aria-hidden="true" />
             {line.label} <b>{shown((line.told ?? line.values)[index], line.show ?? props.show)}</b>
+            {props.totals[position] && <span class="total">(total {props.totals[position]})</span>}
           </span>
         ))}
         {props.marks?.map((mark) => (
@@ -119,8 +140,8 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
         ))}
         <span class="when">
           {props.until !== undefined && stepOf(props) > 0 && `${period(stepOf(props))} from `}
-          {moment((props.seconds[index] ?? 0) * 1000)}
-          {index >= props.complete && " (incomplete)"}
+          {moment(startOf(props, index) * 1000)}
+          {isIncomplete(props, index) && " (incomplete)"}
         </span>
       </figcaption>
       <div ref={box} class={props.linkPoint ? "plot pick" : "plot"} aria-hidden="true" />
@@ -154,16 +175,16 @@ function Numbers(props: ChartProps & { complete: number }): JSX.Element {
               <td>
                 {props.linkPoint ? (
                   <a href={props.linkPoint(second)} title="Traces of this time">
-                    {moment(second * 1000)}
+                    {moment(startOf(props, index) * 1000)}
                   </a>
                 ) : (
-                  moment(second * 1000)
+                  moment(startOf(props, index) * 1000)
                 )}
-                {index >= props.complete && " (incomplete)"}
+                {isIncomplete(props, index) && " (incomplete)"}
               </td>
               {props.lines.map((line) => (
                 <td key={line.label} class="num">
-                  {shown((line.told ?? line.values)[index], line.show ?? props.show)}
+                  {shown((line.told ?? line.values)[index], formatExactly(line, props))}
                 </td>
               ))}
             </tr>

@@ -1,9 +1,10 @@
 // Filters live in the address: a search can be shared, and Back undoes it.
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect } from "preact/hooks";
+import { useEffect, useId, useRef } from "preact/hooks";
 import { environments, services } from "../data/contents.ts";
 import { place, setQuery } from "../data/router.ts";
+import { type Visit, currentVisit } from "../data/visits.ts";
 
 export function Filters({ children, label }: { children: ComponentChildren; label: string }): JSX.Element {
   return (
@@ -51,24 +52,34 @@ export function EnvChoice(): JSX.Element {
   );
 }
 
-/** A text that is looked for a moment after the last key, or at once with Enter. */
+/** A text that is looked for a moment after the last key, or at once with Enter. One search is one step of Back. */
 export function TextFilter(props: {
   name: string;
   label: string;
   placeholder: string;
   wide?: boolean;
   number?: boolean;
+  /** Values to choose from. */
+  options?: string[] | null | undefined;
 }): JSX.Element {
   const set = place.value.query.get(props.name) ?? "";
   const typed = useSignal(set);
+  const list = useId();
+  /** The entry of the history that the unfinished typing has made. */
+  const typing = useRef<Visit | null>(null);
+  const search = (): void => {
+    if (typed.value.trim() === set) return;
+    setQuery({ [props.name]: typed.value.trim() }, typing.current === currentVisit());
+    typing.current = currentVisit();
+  };
   useEffect(() => {
     if (typed.value.trim() !== set) typed.value = set;
   }, [set]);
   useEffect(() => {
     if (typed.value === set) return undefined;
-    const timer = window.setTimeout(() => setQuery({ [props.name]: typed.value.trim() }, true), 350);
+    const timer = window.setTimeout(search, 350);
     return () => window.clearTimeout(timer);
-  }, [typed.value]);
+  }, [typed.value, set]);
   return (
     <label class={props.wide ? "wide" : ""}>
       <span>{props.label}</span>
@@ -83,9 +94,20 @@ export function TextFilter(props: {
           typed.value = event.currentTarget.value;
         }}
         onKeyDown={(event) => {
-          if (event.key === "Enter") setQuery({ [props.name]: typed.value.trim() });
+          if (event.key !== "Enter") return;
+          search();
+          typing.current = null;
         }}
+        onBlur={() => (typing.current = null)}
+        {...(props.options ? { list } : {})}
       />
+      {props.options && (
+        <datalist id={list}>
+          {props.options.map((value) => (
+            <option key={value} value={value} />
+          ))}
+        </datalist>
+      )}
     </label>
   );
 }

@@ -1,7 +1,7 @@
 // Charts with a line for each group of a query.
 import type { JSX } from "preact";
 import { hue } from "../data/contents.ts";
-import { plural } from "../data/format.ts";
+import { exact, plural } from "../data/format.ts";
 import type { Series } from "../data/series.ts";
 import type { Unit } from "../data/types.ts";
 import { NO_UNIT, amount, quantity } from "../data/units.ts";
@@ -68,6 +68,11 @@ export function GroupChart(props: {
       kind: "line",
       show: (value) =>
         shown.length > 2 ? amount(value, line.unit) : `${quantity(value, line.unit)} ${line.suffix ?? ""}`.trim(),
+      showExactly: (value) =>
+        shown.length > 2
+          ? amount(value, line.unit, exact)
+          : `${quantity(value, line.unit)} ${line.suffix ?? ""}`.trim(),
+      addsUp: line.unit.adds_up,
     }),
   );
   return (
@@ -75,6 +80,7 @@ export function GroupChart(props: {
       <Chart
         label={props.label}
         seconds={grid([]).seconds}
+        since={from}
         until={to}
         lines={props.bars ? stack(lines) : lines}
         show={(value) => amount(value, unit)}

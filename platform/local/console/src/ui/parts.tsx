@@ -52,6 +52,11 @@ export function Fact({ name, children }: { name: string; children?: ComponentChi
   );
 }
 
+/** A sentence of the backend, which has names between backticks. */
+export function Quoted({ text }: { text: string }): JSX.Element {
+  return <>{text.split("`").map((part, at) => (at % 2 ? <code>{part}</code> : part))}</>;
+}
+
 export function Time({ at, ms = false }: { at: number | null; ms?: boolean }): JSX.Element {
   if (at === null) return <span class="muted">–</span>;
   return (

@@ -12,6 +12,10 @@ export interface Line {
   told?: (number | null)[];
   /** Formats its values, if not as the axis does. */
   show?: (value: number) => string;
+  /** Formats them in the table of numbers, with every digit. */
+  showExactly?: (value: number) => string;
+  /** Whether the sum of its values is the total of the time range. */
+  addsUp?: boolean | undefined;
 }
 
 /** A horizontal line to compare with. */
@@ -37,6 +41,8 @@ export interface ChartProps {
   markers?: Marker[];
   /** If `seconds` are the starts of intervals: where the data ends, in milliseconds. */
   until?: number;
+  /** Where it begins. The first interval may begin earlier, and is then incomplete. */
+  since?: number;
   /** The least that the axis reaches up to, and where it may begin. */
   least?: number;
   zero?: boolean;

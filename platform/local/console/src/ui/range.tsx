@@ -1,5 +1,6 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
 import { dataEnd } from "../data/contents.ts";
 import { moment } from "../data/format.ts";
 import { type Range, WINDOWS, moments } from "../data/range.ts";
@@ -8,6 +9,11 @@ import { place, setQuery } from "../data/router.ts";
 /** Choose how far back a page looks, or two fixed moments. */
 export function RangePicker({ range }: { range: Range }): JSX.Element {
   const editing = useSignal(false);
+  const opener = useRef<HTMLButtonElement>(null);
+  const close = (): void => {
+    editing.value = false;
+    opener.current?.focus();
+  };
   const fixed = range.to !== dataEnd.value || (range.from !== null && place.value.query.has("from"));
   const shift = (sign: number): void => {
     const length = range.window * 1000;
@@ -38,13 +44,13 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
           {label}
         </button>
       ))}
-      <button type="button" aria-expanded={editing.value} onClick={() => (editing.value = !editing.value)}>
+      <button type="button" ref={opener} aria-expanded={editing.value} onClick={() => (editing.value = !editing.value)}>
         Custom
       </button>
       <button type="button" aria-label="Later" title="Later" disabled={!fixed} onClick={() => shift(1)}>
         ›
       </button>
-      {editing.value && <Custom key={String(place.value.query)} range={range} close={() => (editing.value = false)} />}
+      {editing.value && <Custom key={String(place.value.query)} range={range} close={close} />}
     </div>
   );
 }

@@ -43,6 +43,8 @@ const SECTIONS: { label: string; pages: Tab[] }[] = [
 ];
 /** The pages that show budgets or long ranges of metrics. */
 const WITH_HISTORY = ["", "slos", "metrics", "dashboards"];
+/** The pages between which a tab keeps the time range. That of an investigation means something else. */
+const WITH_RANGE = ["", "map", "traces", "logs", "metrics", "events"];
 /** Pages without an entry of their own, and the entry that they belong to. */
 const PARENTS = new Map([
   ["services", ""],
@@ -83,7 +85,9 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
         </div>
       </header>
       <main id="main" tabIndex={-1}>
-        {section && section.pages.length > 1 && <Tabs label="Pages" tabs={section.pages} current={here} />}
+        {section && section.pages.length > 1 && (
+          <Tabs label="Pages" tabs={section.pages} current={here} keepsRange={WITH_RANGE.includes(here)} />
+        )}
         <OldData />
         {generatedUntil.value && WITH_HISTORY.includes(first) && (
           <p class="notice spaced">
@@ -97,13 +101,18 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
   );
 }
 
-function Tabs({ label, tabs, current }: { label: string; tabs: Tab[]; current: string | undefined }): JSX.Element {
+function Tabs(props: { label: string; tabs: Tab[]; current: string | undefined; keepsRange?: boolean }): JSX.Element {
+  const { label, tabs, current } = props;
+  const range = Object.fromEntries(["window", "from", "to"].map((name) => [name, place.value.query.get(name)]));
   return (
     <nav aria-label={label}>
       <ul>
         {tabs.map(([path, text]) => (
           <li key={path}>
-            <a href={link(path ? [path] : [])} aria-current={path === current ? "page" : undefined}>
+            <a
+              href={link(path ? [path] : [], props.keepsRange && WITH_RANGE.includes(path) ? range : {})}
+              aria-current={path === current ? "page" : undefined}
+            >
               {text}
             </a>
           </li>

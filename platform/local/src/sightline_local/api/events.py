@@ -80,12 +80,17 @@ def _read_second(request: Request, name: str) -> int:
 
 def list_events(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any]]:
     """Return the events between two Unix seconds, newest first, with at most `MAX_EVENTS` from the intake."""
-    sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC, rowid DESC LIMIT ?"
-    rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, MAX_EVENTS))
-    posted = [_read_posted(at_ns, msgspec.json.decode(attributes)) for at_ns, attributes in rows]
-    events = [event for event in posted if event is not None]
+    events = list_posted(backend, window, MAX_EVENTS)
     events += [event for event in _list_generated(backend) if window[0] <= event["date_happened"] < window[1]]
     return sorted(events, key=lambda event: event["date_happened"], reverse=True)
+
+
+def list_posted(backend: Backend, window: tuple[int, int], limit: int) -> list[dict[str, Any]]:
+    """Return the newest events of the intake between two Unix seconds, newest first."""
+    sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC, rowid DESC LIMIT ?"
+    rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, limit))
+    posted = [_read_posted(at_ns, msgspec.json.decode(attributes)) for at_ns, attributes in rows]
+    return [event for event in posted if event is not None]
 
 
 def list_new_versions(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any]]:
@@ -106,8 +111,11 @@ def _list_generated(backend: Backend) -> list[dict[str, Any]]:
 
 def _find_event(backend: Backend, number: str) -> dict[str, Any] | None:
     generated = next((event for event in _list_generated(backend) if event["id_str"] == number), None)
-    if generated is not None:
-        return generated
+    return generated or find_posted(backend, number)
+
+
+def find_posted(backend: Backend, number: str) -> dict[str, Any] | None:
+    """Return the event of the intake that has this ID."""
     rows = backend.store.rows(f"{_RECORDS} AND attributes LIKE ?", (f'%"id":"{number}"%',))
     events = [_read_posted(at_ns, msgspec.json.decode(attributes)) for at_ns, attributes in rows]
     return next((event for event in events if event is not None and event["id_str"] == number), None)

@@ -50,7 +50,11 @@ def routes(backend: Backend) -> list[Route]:
 
 
 class Queries(Handlers):
-    """The handlers."""
+    """The handlers. `missing` is as in `open_sources`."""
+
+    def __init__(self, backend: Backend, missing: str | None = None) -> None:
+        super().__init__(backend)
+        self._missing = missing
 
     async def query(self, request: Request) -> Response:
         """Return the points of metric queries from `from` up to `to` (Unix seconds; the last hour)."""
@@ -99,7 +103,7 @@ class Queries(Handlers):
         return [_SHARE_UNITS.get(name) for name in names]
 
     def _compute_lines(self, text: str, window: QueryWindow) -> list[tuple[tree.Expression, Lines]]:
-        with open_sources(self._backend) as sources:
+        with open_sources(self._backend, self._missing) as sources:
             return metric_lines(text, window, sources)
 
     async def timeseries(self, request: Request) -> Response:
@@ -117,7 +121,7 @@ class Queries(Handlers):
         self, given: Mapping[str, Any], window: QueryWindow
     ) -> list[tuple[int, Group, dict[int, float], Any]]:
         queries = _read_queries(given)
-        with open_sources(self._backend) as sources:
+        with open_sources(self._backend, self._missing) as sources:
             lines = {name: query_lines(query, window, sources) for name, query in queries.items()}
         grid = sorted({moment for by_group in lines.values() for line in by_group.values() for moment in line})
         results = []
@@ -136,7 +140,7 @@ class Queries(Handlers):
 
     def _scalar(self, given: Mapping[str, Any], window: QueryWindow) -> list[dict[str, Any]]:
         queries = _read_queries(given)
-        with open_sources(self._backend) as sources:
+        with open_sources(self._backend, self._missing) as sources:
             values = {name: query_values(query, window, sources) for name, query in queries.items()}
         lines: dict[str, Lines] = {
             name: {group: {0: value} for group, value in by_group.items()} for name, by_group in values.items()

@@ -132,7 +132,8 @@ def query_lines(query: Mapping[str, Any], window: QueryWindow, sources: Sources)
         return slo_measures.lines(query, window.buckets(), window.now, sources)
     series: dict[Group, Line] = {}
     for start, end in window.buckets() if kind not in _EMPTY_SOURCES else ():
-        for group, value in _measure(query, (start, end), window.now, sources).items():
+        within = (max(start, window.start), min(end, window.end))
+        for group, value in _measure(query, within, window.now, sources).items():
             series.setdefault(group, {})[start] = value
     return series
 

@@ -154,5 +154,5 @@ def _reject(error: IntakeError, counter: Counter) -> Response:
     if isinstance(error, FullError):
         headers["retry-after"] = "1"
     else:
-        counter.count(0, taken=True, rejected=1)
+        counter.reject(error.reason)
     return PlainTextResponse(error.reason + "\n", status_code=error.status, headers=headers)

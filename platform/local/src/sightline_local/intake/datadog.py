@@ -183,7 +183,8 @@ class DatadogIntake:
                 else:
                     # A point that is sent again replaces the first one.
                     self._store.metrics.replace(number, int(moment), value * (seconds or 1))
-        counter.count(count - refused, taken=True, rejected=refused)
+        counter.count(count - refused, taken=True)
+        counter.reject("the backend has as many series as it can keep", refused)
 
     def _check_capacity(self, count: int, counter: Counter) -> None:
         if self._store.metrics.full:
@@ -202,7 +203,7 @@ def build_route(path: str, receive: Callable[[bytes, Counter], Awaitable[dict[st
         except FullError as error:
             return JSONResponse({"errors": [error.reason]}, error.status, {"retry-after": "1"})
         except IntakeError as error:
-            counter.count(0, taken=True, rejected=1)
+            counter.reject(error.reason)
             return JSONResponse({"errors": [error.reason]}, error.status)
 
     return Route(path, handle, methods=["POST"])

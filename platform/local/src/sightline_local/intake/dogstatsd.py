@@ -60,17 +60,18 @@ class Dogstatsd:
             counter.count(len(lines), taken=False)
             return
         now = floor_to_slice(self._clock())
-        stored = rejected = 0
+        stored = 0
         records = LogColumns()
         for line in lines:
             special = line.startswith((b"_e{", b"_sc|"))
             understood = self._record(line, records) if special else self._metric(_decode(line), now)
             stored += understood
-            rejected += not understood
+            if not understood:
+                counter.reject(f"invalid line, or one series too many: {_decode(line)}")
         if len(records) and not self._store.offer_logs(records):
             stored -= len(records)
             counter.count(len(records), taken=False)
-        counter.count(stored, taken=True, rejected=rejected)
+        counter.count(stored, taken=True)
 
     def _metric(self, line: str, now: int) -> bool:
         match = _LINE.fullmatch(line)

@@ -101,6 +101,10 @@ class Intake:
             counters["dogstatsd.udp"]["dropped"] += lost
         return counters
 
+    def rejections(self) -> dict[str, list[str]]:
+        """Return the last reasons for which each protocol has rejected data."""
+        return self._counters.list_reasons()
+
     def stop(self) -> None:
         """Close the sockets and files. The store stays open."""
         for tail in self._tails:

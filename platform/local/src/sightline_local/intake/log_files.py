@@ -138,7 +138,7 @@ class Tail:
                 # Skip a line longer than 1 MB.
                 file.position += len(data)
                 file.skipping = True
-                self._counter.count(0, taken=True, rejected=1)
+                self._counter.reject("a line is longer than 1 MB")
                 return 1
             return 0
         columns = LogColumns()

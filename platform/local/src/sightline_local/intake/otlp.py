@@ -69,7 +69,7 @@ class Otlp:
             return await self._takes[signal](body, content_type, counter)
         except IntakeError as error:
             if not isinstance(error, FullError):
-                counter.count(0, taken=True, rejected=1)
+                counter.reject(error.reason)
             raise
 
     def _handler(self, signal: str) -> Callable[[Request], Awaitable[Response]]:
@@ -78,7 +78,7 @@ class Otlp:
             try:
                 body = await read_body(request)
             except IntakeError as error:
-                self._counters[f"otlp.{signal}"].count(0, taken=True, rejected=1)
+                self._counters[f"otlp.{signal}"].reject(error.reason)
                 return respond_error(content_type, error)
             try:
                 return respond(content_type, await self.receive(signal, body, content_type))
@@ -92,7 +92,8 @@ class Otlp:
             lambda: decode_traces(parse(ExportTraceServiceRequest, body, content_type)), len(body)
         )
         await wait_for_room(self._store, len(columns))
-        _count(counter, len(columns), refused, taken=self._store.offer_spans(columns))
+        _count(counter, len(columns), taken=self._store.offer_spans(columns))
+        counter.reject(_BAD_SPAN, refused)
         if refused:
             return ExportTraceServiceResponse(
                 partial_success=ExportTracePartialSuccess(rejected_spans=refused, error_message=_BAD_SPAN)
@@ -102,11 +103,13 @@ class Otlp:
     async def _metrics(self, body: bytes, content_type: str, counter: Counter) -> Message:
         request = await run_decoder(lambda: parse(ExportMetricsServiceRequest, body, content_type), len(body))
         if self._store.metrics.full:
-            _count(counter, count_points(request), 0, taken=False)
+            _count(counter, count_points(request), taken=False)
         intake = MetricIntake(self._store, self.agent_counts)
         await run_decoder(lambda: intake.take(request), len(body))
         refused = sum(intake.refused.values())
-        _count(counter, intake.stored, refused, taken=True)
+        _count(counter, intake.stored, taken=True)
+        for reason, points in intake.refused.items():
+            counter.reject(reason, points)
         if refused:
             return ExportMetricsServiceResponse(
                 partial_success=ExportMetricsPartialSuccess(
@@ -121,7 +124,8 @@ class Otlp:
             lambda: decode_logs(parse(ExportLogsServiceRequest, body, content_type), now), len(body)
         )
         await wait_for_room(self._store, len(columns))
-        _count(counter, len(columns), refused, taken=self._store.offer_logs(columns))
+        _count(counter, len(columns), taken=self._store.offer_logs(columns))
+        counter.reject(_BAD_RECORD, refused)
         if refused:
             return ExportLogsServiceResponse(
                 partial_success=ExportLogsPartialSuccess(rejected_log_records=refused, error_message=_BAD_RECORD)
@@ -129,7 +133,7 @@ class Otlp:
         return ExportLogsServiceResponse()
 
 
-def _count(counter: Counter, items: int, refused: int, *, taken: bool) -> None:
-    counter.count(items, taken=taken, rejected=refused if taken else 0)
+def _count(counter: Counter, items: int, *, taken: bool) -> None:
+    counter.count(items, taken=taken)
     if not taken:
         raise FullError

@@ -90,9 +90,9 @@ def _append_spans(columns: SpanColumns, countings: list[_Counting], group: Resou
     resource = read_attributes(group.resource.attributes)
     ids_and_times = []
     descriptions: list[_Description] = []
-    # Reading attributes takes most of the time, and many spans differ only in IDs and times: those are read once.
-    known: dict[tuple[bytes, bool], int] = {}
     for scope in group.scope_spans:
+        # Reading attributes takes most of the time, and many spans differ only in IDs and times: those are read once.
+        known: dict[tuple[bytes, bool], int] = {}
         for span in scope.spans:
             trace_id, span_id, parent = span.trace_id, span.span_id, span.parent_span_id
             start, end = span.start_time_unix_nano, span.end_time_unix_nano
@@ -109,7 +109,7 @@ def _append_spans(columns: SpanColumns, countings: list[_Counting], group: Resou
             position = known.get(key)
             if position is None:
                 position = len(countings)
-                description, counting = _describe(span, resource, start, is_root=not parent)
+                description, counting = _describe(span, resource, scope.scope.name, start, is_root=not parent)
                 descriptions.append(description)
                 countings.append(counting)
                 if not span.events:  # their offsets depend on the start
@@ -123,10 +123,14 @@ def _append_spans(columns: SpanColumns, countings: list[_Counting], group: Resou
     return sum(len(scope.spans) for scope in group.scope_spans) - len(ids_and_times)
 
 
-def _describe(span: Span, owner: dict[str, Any], start_ns: int, *, is_root: bool) -> tuple[_Description, _Counting]:
+def _describe(
+    span: Span, owner: dict[str, Any], library: str, start_ns: int, *, is_root: bool
+) -> tuple[_Description, _Counting]:
     """`owner` has the attributes of the span's resource."""
     own = read_attributes(span.attributes)
     kind = _KINDS.get(span.kind, "internal")
+    if kind == "client" and library:  # two libraries may each have a span for one call
+        own["otel.scope.name"] = library
     if span.events:
         _add_events(own, span, start_ns)
     if span.links:

@@ -90,7 +90,7 @@ class DatagramReader:
                 self._take(data, self._counter)
             except Exception:  # noqa: BLE001 - an unexpected datagram must not stop the thread
                 _LOG.exception("cannot process a datagram")
-                self._counter.count(0, taken=True, rejected=1)
+                self._counter.reject("a datagram could not be processed; see the log of the backend")
 
 
 def bind_udp(host: str, port: int) -> socket.socket:

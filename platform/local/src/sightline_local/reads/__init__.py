@@ -1,5 +1,6 @@
 """Queries for the pages of the console, returned in the format of its API."""
 
+from sightline_local.reads.endpoints import find_endpoint
 from sightline_local.reads.inventory import find_active_metrics, find_active_tags, find_contents, find_metric_tags
 from sightline_local.reads.journey_runs import RunFilter, find_run, find_runs
 from sightline_local.reads.journeys import Period, find_journey, find_journeys
@@ -18,6 +19,7 @@ __all__ = [
     "find_active_metrics",
     "find_active_tags",
     "find_contents",
+    "find_endpoint",
     "find_journey",
     "find_journeys",
     "find_logs",

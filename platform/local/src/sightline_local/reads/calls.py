@@ -6,7 +6,7 @@ import re
 import threading
 from typing import Any
 
-from sightline_investigation.spans.calls import IS_OUTGOING, find_calls, name_callees
+from sightline_investigation.spans.calls import IS_OUTGOING, IS_RENAMED, find_calls, name_callees, name_node
 from sightline_investigation.spans.peers import read_targets
 from sightline_local.store import Store
 
@@ -28,19 +28,27 @@ _WITH_TARGET = read_targets(f"""(
     FROM spans WHERE {_NEAR_RANGE} AND {IN_ENV} AND kind IN ('client', 'producer', 'consumer')
         AND (kind = 'producer' OR start_ns >= $1 AND start_ns < $2))""")
 _ENTRIES = f"""(
-    SELECT trace_lo AS trace, * FROM spans ANTI JOIN (FROM named WHERE aliased) n
+    SELECT trace_lo AS trace, * FROM spans ANTI JOIN (FROM named WHERE renamed) n
         ON n.trace = trace_lo AND n.span_id = spans.span_id
     WHERE {_NEAR_RANGE} AND parent_id <> 0 AND entry)"""
 
 _CALLS = f"""
-WITH named AS MATERIALIZED (
-    SELECT * EXCLUDE (name, type, resource, tags), store_kind IS NOT DISTINCT FROM 'queue' AS queued
+WITH described AS MATERIALIZED (
+    SELECT * EXCLUDE (tags), store_kind IS NOT DISTINCT FROM 'queue' AS queued
     FROM ({name_callees(_WITH_TARGET, "env, service")})
+), parents AS MATERIALIZED (
+    SELECT DISTINCT ON (trace, span_id) trace, span_id, owner FROM (FROM described WHERE entered) JOIN (
+        SELECT trace_lo AS trace, span_id AS parent_id, service AS owner, kind IN ('server', 'consumer') AS in_handler
+        FROM spans WHERE {_NEAR_RANGE}) USING (trace, parent_id)
+    WHERE {IS_RENAMED}
+), named AS MATERIALIZED (
+    -- One renamed library may use another.
+    SELECT c.*, coalesce(wrapper.owner, own.owner, c.service) AS caller, own.owner IS NOT NULL OR aliased AS renamed
+    FROM described c LEFT JOIN parents own USING (trace, span_id)
+    LEFT JOIN parents wrapper ON wrapper.trace = c.trace AND wrapper.span_id = c.parent_id
 ), outgoing AS MATERIALIZED (
-    SELECT c.*, answer.service AS answered_by, coalesce(parent.service, c.service) AS caller
-    FROM (FROM ({find_calls(f"(FROM named WHERE {IS_OUTGOING})", _ENTRIES)}) WHERE role = 'call' AND {IN_RANGE}) c
-    LEFT JOIN (FROM spans WHERE {_NEAR_RANGE}) parent
-        ON parent.trace_lo = c.trace AND parent.span_id = if(aliased, c.parent_id, NULL)
+    SELECT *, answer.service AS answered_by
+    FROM ({find_calls(f"(FROM named WHERE {IS_OUTGOING})", _ENTRIES)}) WHERE role = 'call' AND {IN_RANGE}
 ), owners AS (
     -- An address at which several services answer is a gateway.
     SELECT env, address, if(min(answered_by) = max(answered_by), min(answered_by), NULL) AS owner FROM (
@@ -63,7 +71,8 @@ WITH named AS MATERIALIZED (
     SELECT caller, 'service' AS caller_kind, coalesce(answered_by, owner, peer_name) AS name,
         CASE WHEN coalesce(answered_by, owner) IS NOT NULL THEN 'service' WHEN queued THEN 'queue'
             WHEN system IS NOT NULL THEN 'database' ELSE 'external' END AS callee_kind,
-        system, nullif(service, caller) AS alias, trace AS trace_lo, start_ns, duration_ns AS waited_ns,
+        system, target.database_name AS database, nullif(service, caller) AS alias, trace AS trace_lo, span_id,
+        resource, start_ns, duration_ns AS waited_ns,
         coalesce(answer.duration_ns, duration_ns) AS duration_ns,
         -- OpenTelemetry marks a client span with 4xx as failed, though the service has answered as it should.
         answer.error IS true OR error AND (callee_kind = 'service' AND status_code // 100 = 4
@@ -71,13 +80,14 @@ WITH named AS MATERIALIZED (
         failed AND answered_by IS NULL AND status_code IS NULL AND system IS NULL AS unanswered
     FROM outgoing c LEFT JOIN owners
         ON owners.address = if(queued, NULL, c.address) AND owners.env IS NOT DISTINCT FROM c.env
-    UNION ALL SELECT queue, 'queue', service, 'service', broker, NULL, trace, start_ns, 0, duration_ns, error, false
+    UNION ALL SELECT queue, 'queue', service, 'service', broker, NULL, NULL, trace, span_id, resource, start_ns, 0,
+        duration_ns, error, false
     FROM deliveries
-    UNION ALL SELECT caller, 'service', service, 'service', NULL, NULL, trace, start_ns,
+    UNION ALL SELECT caller, 'service', service, 'service', NULL, NULL, NULL, trace, span_id, resource, start_ns,
         if(kind = 'consumer', 0, duration_ns), duration_ns, error, false
     FROM incoming
 ), calls AS (
-    SELECT *, if(system = 'sqlite', name || ' (' || caller || ')', name) AS callee
+    SELECT *, {name_node("name", "caller")} AS callee
     FROM all_calls WHERE callee <> caller
 )
 """
@@ -113,9 +123,9 @@ def query_calls(
     """Run a query on the table `calls`. `bounds` are the parameters of `IN_RANGE`; further ones begin at `$5`.
 
     A call has `caller`, `callee`, the `_kind` of each, `name` (the callee's, without the owner of an embedded
-    database), `system` (of a database or queue), `alias` (the service that ddtrace made of a database), `trace_lo`,
-    `start_ns`, `waited_ns` (by the caller), `duration_ns` (at the callee, if it has a span), `failed` and
-    `unanswered`. A message is two calls: to its queue, and from there to its consumer.
+    database), `system` and `database` (of a store), `alias` (the service that ddtrace made of a library), `trace_lo`,
+    `span_id`, `resource`, `start_ns`, `waited_ns` (by the caller), `duration_ns` (at the callee, if it has a span),
+    `failed` and `unanswered`. A message is two calls: to its queue, and from there to its consumer.
     """
     with _ONE_AT_A_TIME:
         return store.rows(_CALLS + sql, (*bounds, _find_earlier_owners(store, *bounds), *parameters))

@@ -3,6 +3,7 @@
 from collections import defaultdict
 from typing import Any
 
+from sightline_investigation.spans.calls import IS_REQUEST
 from sightline_local.store import Store
 
 SPARKS = 30
@@ -19,9 +20,9 @@ def find_overview(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
     """
     start_ns, end_ns = (now_ms - window_s * 1000) * 1_000_000, now_ms * 1_000_000
     rows = store.rows(
-        "SELECT service, list_sort(list_distinct(list(source))), count(*), count_if(error), "
+        "SELECT service, list_sort(list_distinct(list(source))), count(*), count_if(error), "  # noqa: S608 - a constant
         "quantile_cont(duration_ns, [0.5, 0.95, 0.99]), max(start_ns) FROM spans "
-        "WHERE start_ns >= ? AND start_ns < ? AND entry GROUP BY service ORDER BY count(*) DESC, service",
+        f"WHERE start_ns >= ? AND start_ns < ? AND {IS_REQUEST} GROUP BY service ORDER BY count(*) DESC, service",
         (start_ns, end_ns),
     )
     parts: dict[str, list[int]] = defaultdict(lambda: [0] * SPARKS)

@@ -30,10 +30,10 @@ def find_service_map(store: Store, now_ms: int, window_s: int, env: str | None =
         "GROUP BY caller, callee ORDER BY caller, callee",
         bounds,
     )
-    # ddtrace may report a database as a service. But a real service may have the name of a database.
-    databases = {name for *_, aliases in edges for name in aliases}
-    databases -= {edge[end] for edge, *_ in edges for end in ("from", "to") if edge[f"{end}_kind"] == "service"}
-    nodes = {name: _build_node(name, "service", *counts) for name, *counts in services if name not in databases}
+    # ddtrace may report a database or an HTTP library as a service. But a real service may have such a name.
+    libraries = {name for *_, aliases in edges for name in aliases}
+    libraries -= {edge[end] for edge, *_ in edges for end in ("from", "to") if edge[f"{end}_kind"] == "service"}
+    nodes = {name: _build_node(name, "service", *counts) for name, *counts in services if name not in libraries}
     for edge, name, system, _ in edges:
         nodes.setdefault(edge["from"], _build_node(edge["from"], edge["from_kind"], system=system))
         node = nodes.setdefault(edge["to"], _build_node(name, edge["to_kind"], system=system))

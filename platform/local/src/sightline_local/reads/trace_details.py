@@ -7,6 +7,7 @@ import msgspec
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.sql_conditions import hex_id
+from sightline_local.reads.trace_outline import outline_trace
 from sightline_local.store import Store
 
 MAX_SPANS = 20_000
@@ -61,7 +62,7 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
         "start_ns": str(start),
         "duration_ns": end - start,
         "services": sorted({row[3] for row in ordered}),
-        "spans": [span_row(row, start) for row in ordered],
+        **outline_trace(store, low, start, [span_row(row, start) for row in ordered]),
         "logs": [log_row(row) for row in records],
         "missing_parents": [f"{span_id:016x}" for span_id in missing],
         "external_parents": [f"{span_id:016x}" for span_id in sorted(external)],

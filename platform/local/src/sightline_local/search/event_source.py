@@ -19,8 +19,10 @@ SPAN_SOURCES = frozenset({"trace-analytics", "spans"})
 class EventsAndSpans(StoreEvents):
     """Implements `sightline_datadog.evaluate.interface.EventSource`. Spans are too many to be matched outside SQL."""
 
-    def __init__(self, rows: Rows, records: Records | None = None, *, is_strict: bool = False) -> None:
-        super().__init__(records or Records(rows))
+    def __init__(
+        self, rows: Rows, records: Records | None = None, *, is_strict: bool = False, missing: str | None = None
+    ) -> None:
+        super().__init__(records or Records(rows), missing)
         self._rows = rows
         self._is_strict = is_strict
 

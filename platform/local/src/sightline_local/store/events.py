@@ -21,8 +21,10 @@ _KINDS = {"logs": None, "events": "event"}
 class StoreEvents:
     """Implements `sightline_datadog.evaluate.interface.EventSource`."""
 
-    def __init__(self, records: Records) -> None:
+    def __init__(self, records: Records, missing: str | None = None) -> None:
+        """`missing` is the value of a facet that a record lacks. Without it, such a record is in no group."""
         self._records = records
+        self._missing = missing
 
     def cached(self) -> StoreEvents:
         """Return a source for one run of the evaluator (`Records.cached`)."""
@@ -36,7 +38,7 @@ class StoreEvents:
         return {group: aggregate_events(method, measured) for group, measured in values.items()}
 
     def list_values(self, query: SearchAlert, by: Sequence[str], window: tuple[int, int], measure: str) -> Values:
-        """Return the values of `measure` in the matching records; a record without one of the facets is ignored.
+        """Return the values of `measure` in the matching records.
 
         Raises:
             NotEvaluatedError: the source is not supported, or the window has too many records.
@@ -50,6 +52,7 @@ class StoreEvents:
             value = attribute_of(measure, event) if measure else 1.0
             if value is None:
                 continue
-            for group in groups_of(event, by):
+            lacking = {key: self._missing for key in by if attribute_of(key, event) is None}
+            for group in groups_of(event | lacking if lacking else event, by):
                 values[group].append((value, 1))
         return values

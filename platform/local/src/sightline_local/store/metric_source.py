@@ -55,6 +55,13 @@ class StoreSource:
         self.transaction = transaction
         self._index = index
         self._rows = rows
+        self._missing: list[str] = []
+
+    def name_missing(self, value: str) -> StoreSource:
+        """Return a source in which a series without a tag of `by` has this value, and so is not left out."""
+        source = StoreSource(self._index, self._rows, self.transaction)
+        source._missing = [value]
+        return source
 
     def sums(self, requests: Sequence[SumRequest]) -> list[float | None]:
         """Return the sum over all groups for each request; None where there is no data."""
@@ -95,7 +102,7 @@ class StoreSource:
         method, interval = rollup_of(query, interval)
         groups: dict[Group, list[SeriesRow]] = defaultdict(list)
         for row in chosen:
-            for group in _groups(row, query.by):
+            for group in _groups(row, query.by, self._missing):
                 groups[group].append(row)
         aggregation = Aggregation(
             kind,
@@ -170,11 +177,11 @@ def _is_rate(query: MetricQuery, chosen: Iterable[SeriesRow]) -> bool:
     return not query.has("as_count") and not query.has("as_rate") and any(row.interval_s for row in chosen)
 
 
-def _groups(row: SeriesRow, by: Sequence[str]) -> Iterable[Group]:
-    """Return the groups of a series: one per combination of tag values; none if it lacks one of the tags."""
+def _groups(row: SeriesRow, by: Sequence[str], missing: Sequence[str]) -> Iterable[Group]:
+    """Return the groups of a series: one per combination of tag values. A tag that it lacks has the `missing` ones."""
     groups: list[Group] = [()]
     for key in by:
-        held = _list_original_values(row, key.lower())
+        held = _list_original_values(row, key.lower()) or missing
         groups = [(*group, value) for group in groups for value in held]
     return groups
 

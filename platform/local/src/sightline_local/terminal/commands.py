@@ -1,4 +1,4 @@
-"""The commands `spans`, `trace`, `logs` and `query`."""
+"""The commands `spans`, `trace`, `endpoint`, `logs` and `query`."""
 
 import time
 from collections.abc import Callable, Iterator
@@ -14,13 +14,15 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
+from sightline_core.outputs import shell
 from sightline_datadog.series import QUERY_PATH
-from sightline_local.terminal import text
+from sightline_local.terminal import endpoint_text, text
 from sightline_local.terminal.client import URL_OPTION, fetch, read_response, send
 from sightline_local.web import PREFIX
 
 _DAY_S = 86_400
 _SLICE_S = 10
+_QUERY_HELP = "write it as in the console, such as `sum:orders.placed{env:prod}.as_count()`"
 Command = Callable[..., int]
 
 
@@ -65,7 +67,8 @@ def logs(**options: Any) -> int:
 def trace(trace_id: str, url: str, data: Path | None, *, as_json: bool) -> int:
     """Show one trace as a tree, with its logs.
 
-    The ID is hexadecimal or decimal. Exit code 3 if there is no such trace.
+    Repeated spans are one row, and * marks those that the request waited for. The ID is hexadecimal or decimal. Exit
+    code 3 if there is no such trace.
     """
     if not trace_id.isalnum():
         raise click.BadParameter("use an ID that `sightline local spans` shows", param_hint="TRACE_ID")
@@ -73,6 +76,39 @@ def trace(trace_id: str, url: str, data: Path | None, *, as_json: bool) -> int:
         response = send("GET", f"{address}{PREFIX}/traces/{quote(trace_id)}")
     found = None if response.status == 404 else read_response(response, address)
     return _show(found, text.format_trace(found) if found else [], f"no trace has the ID {trace_id}", as_json=as_json)
+
+
+@click.command()
+@click.argument("service")
+@click.argument("words", nargs=-1, metavar="[ENDPOINT]")
+@click.option("--since", type=DurationOption(1), default="1h", show_default=True, help="Length of the time range.")
+@click.option("--env", metavar="NAME", help="Only this environment.")
+@click.option("--version", metavar="NAME", help="Version to analyse. Default: the newest that still runs.")
+@click.option("--baseline", metavar="NAME", help="Version to compare it with. Default: the one before it.")
+@_add_common_options
+def endpoint(
+    service: str, words: tuple[str, ...], since: float, url: str, data: Path | None, *, as_json: bool, **filters: Any
+) -> int:
+    """Show where the time of an endpoint goes, such as web 'GET /orders'.
+
+    Without an endpoint, list those of the service. The time range ends now, or with --data at the newest data. Exit
+    code 3 if there are no requests.
+    """
+    name = " ".join(words)
+    with _connect(url, data) as address:
+        end_ms = (_find_end(address, data) + 1) * 1000
+        given = {"window": int(since), "to": end_ms} | {key: value for key, value in filters.items() if value}
+        if name:
+            asked = given | {"service": service, "name": name}
+            analysis = _ask(f"{address}{PREFIX}/endpoint", asked, name, "check --version and --baseline")["analysis"]
+            lines = endpoint_text.format_endpoint(analysis) if analysis else []
+            listing = shell.command("sightline", "local", "endpoint", service)
+            missing = f"{name} of {service} has no requests; check --since, and its name with `{listing}`"
+            return _show(analysis, lines, missing, as_json=as_json)
+        page = _ask(f"{address}{PREFIX}/service", given | {"name": service}, service, "check --since")
+    listed = {key: page[key] for key in ("endpoints", "endpoint_count")}
+    lines = endpoint_text.format_endpoints(**listed) if page["endpoints"] else []
+    return _show(listed, lines, f"{service} has no requests; check its name, and --since", as_json=as_json)
 
 
 @click.command()
@@ -146,16 +182,11 @@ def _find_end(address: str, data: Path | None) -> int:
     return int(last_ms / 1000 if last_ms else time.time())
 
 
-def _ask(url: str, parameters: dict[str, Any], question: str) -> Any:
+def _ask(url: str, parameters: dict[str, Any], question: str, fix: str = _QUERY_HELP) -> Any:
     response = send("GET", f"{url}?{urlencode(parameters, errors='replace')}")
     if response.status == 400 and response.text.startswith("{"):
         why = "; ".join(response.json()["errors"])
-        raise SightlineError(
-            "invalid query",
-            where=question,
-            why=why,
-            help="write it as in the console, such as `sum:orders.placed{env:prod}.as_count()`",
-        )
+        raise SightlineError("invalid query", where=question, why=why, help=fix)
     return read_response(response, url)
 
 

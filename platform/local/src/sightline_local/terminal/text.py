@@ -5,13 +5,15 @@ from statistics import fmean
 from typing import Any
 
 from sightline_core.lookup_indexes import group_by
+from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import format_timestamp
-from sightline_core.quantities import count_of
+from sightline_core.quantities import count_of, join_names
 
 Record = dict[str, Any]
 _MAX_WIDTH = 40
 _MAX_INDENT = 120
+_MAX_SHARES = 6
 
 
 def format_spans(spans: list[Record]) -> list[str]:
@@ -36,11 +38,13 @@ def format_trace(trace: Record) -> list[str]:
     """Return the spans as a tree, then their errors, and the logs."""
     spans = trace["spans"]
     rows = [
-        (_format_ns(span["start_offset_ns"]), *_describe_span(span), branch + _name_span(span))
-        for branch, span in _walk(spans)
+        (_format_ns(span["start_offset_ns"]), *_describe_span(span), "*" * span["critical"], branch + _name_span(span))
+        for branch, span in _walk(_fold(spans))
     ]
     lines = [f"trace {trace['trace_id']} at {_format_time(trace['start_ns'])}, {count_of(len(spans), 'span')}"]
-    header = ("start", "duration", "status", "service", "span")
+    shares = [f"{row['owner']} {100 * row['share']:.0f} %" for row in trace["shares"]]
+    lines.append(visible(f"time: {join_names(shares, _MAX_SHARES)}"))
+    header = ("start", "duration", "status", "service", "", "span")
     lines += format_table([header, *rows], right=[0, 1], max_width=_MAX_WIDTH)
     if trace["missing_parents"]:
         lines.append(f"incomplete: {count_of(len(trace['missing_parents']), 'parent span')} did not arrive")
@@ -60,6 +64,22 @@ def format_series(series: list[Record]) -> list[str]:
         name = f"{one['query']} {one['scope']}" if has_several else one["scope"]
         rows.append((name, len(values), *(f"{figure:.9g}" for figure in figures)))
     return format_table(rows, right=range(1, 7))
+
+
+def _fold(spans: list[Record]) -> list[Record]:
+    """Return the first span of each fold, with the `count` and the summed duration of all."""
+    rows = {span["span_id"]: span["fold"] or span["span_id"] for span in spans}
+    return [
+        members[0]
+        | {
+            "span_id": row,
+            "parent_id": rows.get(members[0]["parent_id"]),
+            "count": len(members),
+            "duration_ns": sum(span["duration_ns"] for span in members),
+            "critical": any(span["critical"] for span in members),
+        }
+        for row, members in group_by(spans, lambda span: rows[span["span_id"]]).items()
+    ]
 
 
 def _walk(spans: list[Record]) -> Iterator[tuple[str, Record]]:
@@ -88,7 +108,8 @@ def _describe_span(span: Record) -> tuple[str, str, str]:
 
 
 def _name_span(span: Record) -> str:
-    return " ".join(dict.fromkeys([span["name"], span["resource"]]))
+    name = " ".join(dict.fromkeys([span["name"], span["resource"]]))
+    return f"{span['count']} times: {name}" if span.get("count", 1) > 1 else name
 
 
 def _describe_error(span: Record) -> str:

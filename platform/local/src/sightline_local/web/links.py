@@ -36,7 +36,7 @@ _PAGES = {
 }
 """The console's page for a path; the first match counts. `id` names the object."""
 _PARAMETERS = {"env": "env", "from_ts": "from", "to_ts": "to", "start": "from", "end": "to"}
-_VARIABLE = re.compile(r"tpl_var_(.+?)(\[0\])?")
+_VARIABLE = re.compile(r"tpl_var_(.+?)(\[[0-9]+\])?")
 _FOLLOW_FRAGMENT = r'location.replace("/#/monitors/" + (/^#(\d+)/.exec(location.hash)?.[1] ?? ""))'
 
 
@@ -73,9 +73,12 @@ def _translate_query(page: str, query: Mapping[str, str]) -> dict[str, str]:
     if page in {"logs", "traces"}:
         translated["q"] = query.get("query", "")
         translated["span"] = _as_hex(query.get("spanID", ""))
+    if page == "events":
+        translated["id"] = query.get("id", "")
     for name, value in query.items():
         if variable := _VARIABLE.fullmatch(name):
-            translated[f"var-{variable[1]}"] = value
+            key = f"var-{variable[1]}"
+            translated[key] = ",".join(filter(None, [translated.get(key), value]))
     return {name: value for name, value in translated.items() if value}
 
 

@@ -1,4 +1,4 @@
-"""Routes of the console's API for SLOs and events."""
+"""Routes of the console's API for SLOs."""
 
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import Slo, read_slo
 from sightline_datadog.monitor_roles import ParsedMonitor
-from sightline_local.api.responses import ApiError, Handlers, read_int, respond
+from sightline_local.api.responses import ApiError, Handlers, respond
 from sightline_local.config.objects import Index
 from sightline_local.evaluation_sources import open_sources
 from sightline_local.web import PREFIX, slo_figures
@@ -37,7 +37,6 @@ def routes(backend: Backend) -> list[Route]:
     return [
         Route(f"{PREFIX}/slos", pages.slos),
         Route(f"{PREFIX}/slos/{{id}}", pages.slo),
-        Route(f"{PREFIX}/events", pages.events),
     ]
 
 
@@ -56,11 +55,6 @@ class SloPages(Handlers):
         return respond(
             await run_in_threadpool(self._slo, request.path_params["id"], read_end_s(request, self._backend))
         )
-
-    async def events(self, request: Request) -> Response:
-        """Return the last events."""
-        limit = read_int(request, "limit", 100, maximum=1000)
-        return respond({"events": await run_in_threadpool(self._backend.group_states.events, limit)})
 
     def rows(self) -> list[dict[str, Any]]:
         """Return the status of every SLO."""

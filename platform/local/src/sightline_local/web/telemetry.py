@@ -1,11 +1,14 @@
-"""Routes of the console's API for one trace, services and counters."""
+"""Routes of the console's API for one trace, services, endpoints and counters."""
 
 from typing import TYPE_CHECKING
 
+import msgspec
 from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from sightline_core.errors import SightlineError
+from sightline_investigation.spans.endpoints.analysis import EndpointQuestion
 from sightline_local import reads
 from sightline_local.api.dora import DEPLOYMENT
 from sightline_local.api.responses import ApiError, respond
@@ -28,6 +31,7 @@ def routes(backend: Backend, *, has_demo: bool = False) -> list[Route]:
         Route(f"{PREFIX}/flush", pages.flush),
         Route(f"{PREFIX}/traces/{{id}}", pages.trace),
         Route(f"{PREFIX}/service", pages.service),
+        Route(f"{PREFIX}/endpoint", pages.endpoint),
         Route(f"{PREFIX}/service-map", pages.service_map),
     ]
 
@@ -64,6 +68,7 @@ class TelemetryPages:
         intake = self._backend.intake
         warnings = {
             "agent_differences": intake.agent_counts.differences(),
+            "rejections": intake.rejections(),
             "hidden_levels": store.hidden_levels.as_data(),
         }
         return respond({"protocols": intake.counters(), "store": kept, "evaluator": runs, **warnings})
@@ -88,6 +93,25 @@ class TelemetryPages:
         store, window, env = self._backend.store, read_window(request), request.query_params.get("env") or None
         deployments = self._backend.objects.all(DEPLOYMENT)
         return respond(reads.find_service(store, name, end_ms, window, env=env, deployments=deployments))
+
+    def endpoint(self, request: Request) -> Response:
+        """Return the `analysis` of the endpoint `name` of a `service`; None if it has no requests."""
+        query = request.query_params
+        end_ms = read_end_s(request, self._backend) * 1000
+        question = EndpointQuestion(
+            query.get("service", ""),
+            query.get("name", ""),
+            end_ms - read_window(request) * 1000,
+            end_ms,
+            env=query.get("env") or None,
+            version=query.get("version") or None,
+            baseline=query.get("baseline") or None,
+        )
+        try:
+            analysis = reads.find_endpoint(self._backend.store, question)
+        except SightlineError as error:
+            raise ApiError(400, f"{error.message}; {error.help}") from None
+        return respond({"analysis": msgspec.to_builtins(analysis)})
 
     def service_map(self, request: Request) -> Response:
         """Return the calls between services."""

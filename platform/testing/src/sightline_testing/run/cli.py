@@ -2,9 +2,11 @@
 
 import atexit
 import gc
+import signal
 import sys
 from contextlib import redirect_stdout
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
@@ -16,15 +18,23 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.garbage_collector import collect_rarely
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
+from sightline_core.outputs.markdown import flat
+
+if TYPE_CHECKING:
+    from sightline_testing.run.report import Report
+
+_NO_FAILURE = (0, 128 + signal.SIGINT, 128 + signal.SIGTERM)
+"""The signals are how a user stops a server."""
+_MAX_ERROR_LENGTH = 500
 
 
 @click.command("run", context_settings={"allow_interspersed_args": False})
 @click.option(
     "--fail-on",
     "checks",
-    type=click.Choice(["coverage", "cardinality"]),
+    type=click.Choice(["coverage", "cardinality", "n-plus-one"]),
     multiple=True,
-    help="Fail if a monitor, SLO or widget got no data, or if a metric has too many series. Repeatable.",
+    help="Fail if a monitor or SLO got no data, a metric has too many series, or a request has an N+1. Repeatable.",
 )
 @click.option("--env", metavar="NAME", help="Environment whose monitors are checked. Default: the only one, or prod.")
 @click.option("--set-env", is_flag=True, help="Also set DD_ENV to that environment, and each signal's OTLP endpoint.")
@@ -46,7 +56,7 @@ def command(
 
     The command gets the backend's addresses in the tracers' variables, and its output counts as logs. Under pytest,
     tests can use the fixture `sightline`. At the end, a report on standard error shows what arrived, the monitors
-    that got no data, and the metrics with unbounded tags.
+    that got no data, the metrics with unbounded tags, and the queries that one request or task repeats.
 
     SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1 and SIGUSR2 are passed on. The exit code is the command's, or 128 plus
     the signal that ended it; 1 if that is 0 and a check of --fail-on has failed; 2 if it cannot be started.
@@ -59,17 +69,33 @@ def command(
 
         project = choose_project(env, checks, sets_env=set_env)
         code, report = run_with_backend(words, project, console, env_name=env, sets_env=set_env, data=data)
+    failures = {check: reason for check in checks if (reason := report.explain_failure(check))}
+    has_failed = code not in _NO_FAILURE
+    if report.has_telemetry or not has_failed:
+        _print_report(console, report, failures, data)
+    if has_failed:
+        console.error(_describe_failure(code, report))
+    if file:
+        _write_report(file, {"exit_code": code, "failures": failures, **report.as_json()})
+    return code or (ExitCode.FAILED if failures else ExitCode.OK)
+
+
+def _print_report(console: Console, report: Report, failures: dict[str, str], data: Path | None) -> None:
     console.step("sightline run")
     for line in report.describe():
         console.note(line)
     if data:
         console.note(f"open the data with: {shell.command('sightline', 'local', 'serve', '--data', data)}")
-    failures = {check: reason for check in checks if (reason := report.explain_failure(check))}
     for check, reason in failures.items():
         console.error(f"--fail-on {check}: {reason}")
-    if file:
-        _write_report(file, {"exit_code": code, "failures": failures, **report.as_json()})
-    return code or (ExitCode.FAILED if failures else ExitCode.OK)
+
+
+def _describe_failure(code: int, report: Report) -> str:
+    """The report may have pushed the command's own error off the screen, so it is repeated."""
+    text = f"the command exited with {code}"
+    if not report.has_telemetry:
+        text += ", and sent no spans or metrics"
+    return f"{text}: {flat(report.last_error, _MAX_ERROR_LENGTH)}" if report.last_error else text
 
 
 def _check_paths(data: Path | None, file: Path | None) -> None:

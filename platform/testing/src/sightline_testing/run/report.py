@@ -1,13 +1,14 @@
-"""What a run has sent, which monitors it has fed, and its cardinality."""
+"""What a run has sent, which monitors it has fed, its cardinality, and its repeated queries."""
 
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
-from sightline_core.project.spec import CardinalitySpec
+from sightline_core.project.spec import CardinalitySpec, NPlusOneSpec
 from sightline_core.quantities import count_of, join_names
 from sightline_testing.coverage_results import EXCLUDE, PROJECT_EXCLUDE, Result, State, Summary, summarize
+from sightline_testing.run.repeated_queries import RepeatedQueries, find_repeated_queries
 from sightline_testing.server.cardinality import Cardinality, measure_cardinality
 from sightline_testing.server.host import Run
 
@@ -24,18 +25,26 @@ _NO_TRACER = (
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """`coverage` is a text if it was not measured, and then says why. `notes` are lines on the telemetry as a whole."""
+    """`coverage` is a text if it was not measured, and then says why. `notes` are lines on the telemetry as a whole.
+
+    `has_telemetry` is about spans and metrics. `last_error` is the line of the command's output that says why it ended.
+    """
 
     spans: int
     logs: int
     services: Sequence[str]
     coverage: Summary | str
     cardinality: Cardinality
+    repeated: RepeatedQueries
     notes: Sequence[str]
+    has_telemetry: bool
     has_lost_metrics: bool = False
+    last_error: str | None = None
 
     def explain_failure(self, check: str) -> str:
-        """Say why the check `coverage` or `cardinality` fails; empty if it passes."""
+        """Say why the check `coverage`, `cardinality` or `n-plus-one` fails; empty if it passes."""
+        if check == "n-plus-one":
+            return self.repeated.explain_failure()
         if check == "cardinality":
             return self.cardinality.explain_failure() or (_LOST if self.has_lost_metrics else "")
         if isinstance(self.coverage, str):
@@ -51,7 +60,9 @@ class Report:
             lines.append(f"coverage not measured: {self.coverage}")
         else:
             lines += self.coverage.lines
-        return lines + self.cardinality.describe() if self.cardinality.metrics else lines
+        if self.cardinality.metrics:
+            lines += self.cardinality.describe()
+        return [*lines, *self.repeated.describe()]
 
     def as_json(self) -> dict[str, Any]:
         """Return the data of `--report`."""
@@ -59,7 +70,8 @@ class Report:
         if not isinstance(self.coverage, str):
             coverage = {"error": None, "queries": list(map(_format_result, self.coverage.results))}
         received = {"spans": self.spans, "logs": self.logs, "services": self.services, "notes": self.notes}
-        return {"received": received, "coverage": coverage, "cardinality": asdict(self.cardinality)}
+        checks = {"cardinality": asdict(self.cardinality), "n_plus_one": self.repeated.as_json()}
+        return {"received": received, "coverage": coverage, **checks}
 
 
 def build_report(run: Run, project: TestedProject | str, warnings: Sequence[str]) -> Report:
@@ -69,14 +81,19 @@ def build_report(run: Run, project: TestedProject | str, warnings: Sequence[str]
     ((logs,),) = store.rows("SELECT count(*) FROM logs")
     series = store.list_series()
     notes = [f"warning: {warning}" for warning in dict.fromkeys(warnings) if warning]
-    if not spans and not series:
+    has_telemetry = bool(spans or series)
+    if not has_telemetry:
         notes.append(f"warning: {_NO_TRACER}")
     if isinstance(project, str):
-        return Report(spans, logs, services, project, measure_cardinality(series, CardinalitySpec(), ()), notes)
+        cardinality = measure_cardinality(series, CardinalitySpec(), ())
+        repeated = find_repeated_queries(store, NPlusOneSpec())
+        return Report(spans, logs, services, project, cardinality, repeated, notes, has_telemetry)
     coverage = _measure_coverage(run, project)
     with_percentiles = project.list_metrics_with_percentiles() if series and not isinstance(coverage, str) else set()
     cardinality = measure_cardinality(series, project.limits, with_percentiles)
-    return Report(spans, logs, services, coverage, cardinality, [*notes, *_describe_envs(run)])
+    repeated = find_repeated_queries(store, project.n_plus_one)
+    notes += _describe_envs(run)
+    return Report(spans, logs, services, coverage, cardinality, repeated, notes, has_telemetry)
 
 
 def describe_error(error: SightlineError) -> str:

@@ -2,8 +2,10 @@
 
 import logging
 import os
+import re
 import sys
 import tempfile
+from collections import deque
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
 from dataclasses import replace
@@ -32,6 +34,8 @@ if TYPE_CHECKING:
 
 _MAX_TEMPORARY_BYTES = 70
 """The path of a Unix socket can have about 100."""
+_LAST_LINES = 40
+_ERROR = re.compile(r"(E +|Exception in thread .* )?([\w.]*(Error|Exception)( \[\w+\])?|panic|fatal error):")
 
 
 def choose_project(env: str | None, checks: Sequence[str], *, sets_env: bool) -> TestedProject | str:
@@ -92,13 +96,13 @@ def run_with_backend(
         if tracer_choice.VARIABLE not in environ and (tracer := tracer_choice.choose_tracer(words, environ)):
             environ[tracer_choice.VARIABLE] = tracer
         with closing(PluginServer(folder, relay, target, run)) as plugins:
-            code, warnings = _run_with_logs(words, environ | plugins.expose(environ), run.store)
+            code, warnings, last_error = _run_with_logs(words, environ | plugins.expose(environ), run.store)
         relay.drain()
         run.store.flush()
         warnings += [record.getMessage() for record in backend_log.buffer]
         report = build_report(run, project, [*warnings, describe_losses(count_losses(target.backend, relay))])
         lost = relay.count_lost() + target.backend.intake.counters()["dogstatsd.udp"]["dropped"]
-        return code, replace(report, has_lost_metrics=lost > 0)
+        return code, replace(report, has_lost_metrics=lost > 0, last_error=last_error)
 
 
 def _create_folder() -> tempfile.TemporaryDirectory[str]:
@@ -106,12 +110,16 @@ def _create_folder() -> tempfile.TemporaryDirectory[str]:
     return tempfile.TemporaryDirectory(prefix="sightline-run-", dir=parent, ignore_cleanup_errors=True)
 
 
-def _run_with_logs(words: Sequence[str], environ: Mapping[str, str], store: RunStore) -> tuple[int, list[str]]:
-    """Return the exit code, and a warning if the output could not be stored."""
+def _run_with_logs(
+    words: Sequence[str], environ: Mapping[str, str], store: RunStore
+) -> tuple[int, list[str], str | None]:
+    """Return the exit code, a warning if the output could not be stored, and its last error."""
     service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
     warnings: list[str] = []
+    last_lines: deque[str] = deque(maxlen=_LAST_LINES)
 
     def take_lines(lines: list[str]) -> None:
+        last_lines.extend(lines)
         try:
             if not warnings:
                 store.add_lines([(service, line) for line in lines])
@@ -119,9 +127,15 @@ def _run_with_logs(words: Sequence[str], environ: Mapping[str, str], store: RunS
             warnings.append(f"the rest of the output was not stored: {error}")
 
     try:
-        return run_command(words, environ, take_lines), warnings
+        return run_command(words, environ, take_lines), warnings, _find_error(last_lines)
     except OSError as error:
         raise _refuse_command(words, error.strerror or str(error)) from None
+
+
+def _find_error(lines: Sequence[str]) -> str | None:
+    """Return the last line that names an error, or else the last. Node.js and Go print more after theirs."""
+    errors = [line for line in lines if _ERROR.match(line)] or lines
+    return errors[-1].strip() if errors else None
 
 
 def _refuse_command(words: Sequence[str], why: str) -> SightlineError:

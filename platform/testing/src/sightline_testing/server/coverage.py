@@ -40,12 +40,12 @@ def measure(store: Store, declared: Declared) -> list[dict[str, Any]]:
     """Return a `Result` as JSON for each query of each monitor, SLO and widget, in the same order in every process."""
     check = cache(_SentData(store).check)
     results = []
-    for user, keys, query, is_only_shown in chain.from_iterable(map(list_uses, declared.scopes.values())):
+    for user, keys, query, is_only_shown, is_widget in chain.from_iterable(map(list_uses, declared.scopes.values())):
         names = [*keys, query.metric] if isinstance(query, tree.MetricQuery) else keys
         state, closeness, detail = check(query)
         if is_only_shown and state == State.NOT_COVERED and (traffic := _find_successes(query)):
             state, closeness, detail = check(traffic)
-        results.append(Result(user, names, _as_text(query), state, closeness, detail))
+        results.append(Result(user, names, _as_text(query), state, closeness, detail, is_widget))
     for skipped in declared.skipped:
         user = f"{skipped.subject} ({skipped.finding.span})"
         results.append(Result(user, [skipped.subject], "", State.NOT_CHECKED, 0, skipped.reason))

@@ -64,6 +64,7 @@ class Use(NamedTuple):
     keys: list[str]
     query: Query
     is_only_shown: bool
+    is_widget: bool
 
 
 def list_uses(documents: Sequence[Document]) -> Iterator[Use]:
@@ -85,9 +86,10 @@ def list_uses(documents: Sequence[Document]) -> Iterator[Use]:
     for document in documents:
         for name, span, keys, queries in _list_objects(document):
             for query in dict.fromkeys(queries):
-                is_only_shown = document.kind in {Kind.DASHBOARD, Kind.POWERPACK} and not isinstance(query, _Reference)
+                is_widget = document.kind in {Kind.DASHBOARD, Kind.POWERPACK}
+                is_only_shown = is_widget and not isinstance(query, _Reference)
                 for path, found in follow(query, keys, frozenset()):
-                    yield Use(f"{name} ({span})" if span else name, path, found, is_only_shown)
+                    yield Use(f"{name} ({span})" if span else name, path, found, is_only_shown, is_widget)
 
 
 def _list_keys(document: Document) -> list[str]:

@@ -22,7 +22,7 @@ def excludes_env(documents: Sequence[Document], env: str) -> bool:
 
 
 def _list_filters(documents: Sequence[Document]) -> Iterator[tree.Filter]:
-    for _, _, query, _ in list_uses(documents):
+    for _, _, query, *_ in list_uses(documents):
         if isinstance(query, alert_nodes.ServiceCheck):
             yield tree.All(tuple(map(tree.Term, tree.call_tags(query.calls, "over"))))
         elif not isinstance(query, str):

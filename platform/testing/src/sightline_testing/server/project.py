@@ -77,6 +77,7 @@ class TestedProject:
         env: the tag `env` that its queries ask for; empty if they ask for none.
         exclusions: the patterns that the coverage leaves out, each with the name of its setting.
         limits: the limits for custom metrics.
+        n_plus_one: the limit for repeated queries.
     """
 
     def __init__(self, project: Project, name: str | None, *, for_coverage: bool = False) -> None:
@@ -90,6 +91,7 @@ class TestedProject:
         self._project = project
         self.exclusions = dict.fromkeys(project.coverage.exclude, PROJECT_EXCLUDE)
         self.limits = project.cardinality
+        self.n_plus_one = project.n_plus_one
         self._environment = _choose_environment(project, name)
         self.env = self._environment.variables.get("env") or name or ""
         if not self.env:

@@ -3,12 +3,15 @@
 # ruff: noqa: SLF001 - the library has no public way to do this
 from __future__ import annotations
 
+import os
 import sys
 import threading
 from collections.abc import Callable
+from contextlib import closing
 from typing import Any
 
 from sightline_testing.addresses import PROBE
+from sightline_testing.connection import RUN_SOCKET
 from sightline_testing.errors import USE_RUN, FixtureError
 from sightline_testing.patches import Hooks, find_instances, wrap
 from sightline_testing.tracers.library import Library, Sender
@@ -31,7 +34,10 @@ class Ddtrace(Library):
 
     def list_hooks(self) -> Hooks:
         """Return what redirects each of its modules."""
-        return {"ddtrace": self._adopt, "ddtrace.llmobs._writer": self._silence_llm_writers}
+        hooks = {"ddtrace": self._adopt, "ddtrace.llmobs._writer": self._silence_llm_writers}
+        if RUN_SOCKET in os.environ:
+            hooks["werkzeug.test"] = lambda module: wrap(module.Client, "run_wsgi_app", self._close_response)
+        return hooks
 
     def check(self) -> None:
         """Raise a `FixtureError` if it could send elsewhere."""
@@ -128,6 +134,15 @@ class Ddtrace(Library):
         if getattr(writer, "_otlp_endpoint", None):
             writer._otlp_endpoint = f"{self.addresses.otlp}/v1/traces"
         return original(writer)
+
+    def _close_response(self, original: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
+        """A request's trace is sent when its response is closed, which a test that reads no body never does."""
+        body, status, headers = original(*arguments, **options)
+        # A stream, which has no length, may be endless.
+        if not (_has_patched() and "Content-Length" in headers and hasattr(body, "close")):
+            return body, status, headers
+        with closing(body):
+            return iter(list(body)), status, headers
 
     def _silence_llm_writers(self, module: Any) -> None:
         """The application can start LLM Observability with a key and a site of its own."""

@@ -55,7 +55,7 @@ def convert(group: ResourceGroup) -> Iterator[tuple[str, Row | None]]:
     owner = _Owner(_name_service(tags), env or None, _pick(tags, "service.version") or None, tags)
     for scope in group.scope_spans + group.scope_logs + group.scope_metrics:
         for span in scope.spans:
-            yield "input_spans", _convert_span(span, owner)
+            yield "input_spans", _convert_span(span, scope.scope.name, owner)
         for record in scope.log_records:
             yield "input_logs", _convert_log(record, scope.scope.name, owner)
         for metric in scope.metrics:
@@ -80,7 +80,7 @@ def _parse_id(text: str, form: re.Pattern[str]) -> int:
     return int(text, 16) if form.fullmatch(text) else 0
 
 
-def _convert_span(span: Span, owner: _Owner) -> Row | None:
+def _convert_span(span: Span, library: str, owner: _Owner) -> Row | None:
     trace, number = _parse_id(span.trace_id, _TRACE_ID), _parse_id(span.span_id, _SPAN_ID)
     start, end, parent_text = span.start_time_unix_nano, span.end_time_unix_nano, span.parent_span_id or ""
     parent = _parse_id(parent_text, _SPAN_ID)
@@ -98,6 +98,8 @@ def _convert_span(span: Span, owner: _Owner) -> Row | None:
     if failed and span.status.message:
         tags.setdefault("error.message", span.status.message)
     kind, route = _KINDS.get(span.kind, "internal"), tags.get("http.route")
+    if kind == "client" and library:
+        tags["otel.scope.name"] = library
     status = _pick(tags, "http.response.status_code", "http.status_code").removesuffix(".0")
     return (
         trace % 2**64,
