@@ -2,7 +2,8 @@
 
     python benchmarks/endpoint_page.py [--spans 1000000] [--repeat 5]
 
-The pages are asked of the running backend over HTTP, in turns. The target is at most twice the service's page.
+The pages are asked of the running backend over HTTP, in turns. The target is at most twice the service's page,
+which is complete with the slower of its two answers.
 """
 
 import argparse
@@ -21,8 +22,9 @@ SIZES = (1, 10, 200)
 """The spans of one request."""
 PAGES = {
     "service": "service?name=web&window=3600",
+    "its dependencies": "neighbours?name=web&window=3600",
     "endpoint": "endpoint?service=web&name=GET+/orders&window=3600",
-    "store": "service?name=db-1&window=3600",
+    "store": "neighbours?name=db-1&window=3600",
     "its traces": "traces?service=db-1&limit=100",
     "failed traces": "traces?error=true&limit=100",
     "one trace": "traces/1",
@@ -74,7 +76,8 @@ def main() -> None:
                 backend.stop()
         medians = dict(zip(PAGES, map(statistics.median, zip(*rounds, strict=True)), strict=True))
         times = ", ".join(f"{name} {seconds:.2f} s" for name, seconds in medians.items())
-        print(f"{size:3} spans a request: ratio {medians['endpoint'] / medians['service']:.2f}; {times}", flush=True)
+        ratio = medians["endpoint"] / max(medians["service"], medians["its dependencies"])
+        print(f"{size:3} spans a request: ratio {ratio:.2f}; {times}", flush=True)
 
 
 if __name__ == "__main__":

@@ -124,7 +124,7 @@ def test_connections_and_wrappers_are_no_calls(store):
     assert {node["service"]: node["system"] for node in drawn["nodes"]}["pg-2"] == "postgresql"
     served = [row["service"] for row in reads.find_overview(store, NOW * 1000, 900)["services"]]
     assert not {"requests", "urllib3"} & {*served, *(node["service"] for node in drawn["nodes"])}
-    page = reads.find_service(store, "node", NOW * 1000, 900)
+    page = reads.find_neighbours(store, "node", NOW * 1000, 900)
     assert [(edge["to"], edge["calls"], edge["errors"]) for edge in page["dependencies"]] == [("bank", 1, 1)]
     analysed = query_sample(
         store,

@@ -149,7 +149,7 @@ def test_a_cut_list_keeps_the_failing_endpoint_and_a_slowdown_needs_no_release(s
 def test_a_store_has_its_statements_and_its_traces(store):
     failed = query("DELETE FROM carts", 1, 1, error=True)
     send(store, [with_loop("1"), request(5, failed), request(5)])
-    page = reads.find_service(store, "pg-1", NOW * 1000, 900)
+    page = reads.find_neighbours(store, "pg-1", NOW * 1000, 900)
     rows = [
         (row["statement"], row["calls"], row["errors"], row["time_ms"], row["callers"]) for row in page["statements"]
     ]

@@ -18,6 +18,7 @@ def test_overlapping_calls_share_their_time_within_the_request(store):
     calls = [*[between(0, 200, prices)] * 3, between(100, 300, stock), between(950, 4000, mail)]
     write(store, [between(0, 1000, {}), *calls, *chain(2, NOW - 9, BANK, {})])
     page = reads.find_service(store, "web", NOW * 1000, 900)
+    page |= reads.find_neighbours(store, "web", NOW * 1000, 900)
     times = {edge["to"]: edge["time_ms"] for edge in page["dependencies"]}
     assert times == pytest.approx({"prices": 175, "stock": 125, "mail": 50})
     assert (page["time_ms"], [edge["from"] for edge in page["callers"]]) == (1001, ["bank"])

@@ -57,8 +57,6 @@ WITHOUT_VALUES = rf"""trim(regexp_replace(regexp_replace(regexp_replace(
 _COLUMN = r"[\w.\x22`\[\]%$?]+( AS [\w\x22`]+)?"
 _TABLE = r"(?i)\b(?:FROM|JOIN|INTO|UPDATE) [\w.\x22`\[\]]+"
 _SHORTENINGS = (
-    # Datadog's Agent puts spaces around the dots of quoted names.
-    r"regexp_replace(text, '(\w) ?\. (\w)', '\1.\2', 'g')",
     # The first of many columns stands for all.
     rf"""regexp_replace(text, '(?i)((?:SELECT|DISTINCT|BY|RETURNING|,) |\( ?)({_COLUMN})( ?, ?{_COLUMN}){{3,}}',
         '\1\2, …', 'g')""",
@@ -73,7 +71,8 @@ _OUTLINE = rf"""if(length(text) <= {_MAX_STATEMENT_LENGTH} OR NOT regexp_matches
 
 def _shorten(statement: str) -> str:
     """Return SQL that shortens a statement step by step. A list of one lets a lambda name each step's text."""
-    steps = f"[{statement}]"
+    # Datadog's Agent puts spaces around the dots of quoted names.
+    steps = rf"[regexp_replace({statement}, '([\w?]) ?\. (\w)', '\1.\2', 'g')]"
     for step in (*_SHORTENINGS, _OUTLINE):
         steps = f"list_transform({steps}, lambda text: if(length(text) > {_LONG_STATEMENT}, {step}, text))"
     return f"left({steps}[1], {_MAX_STATEMENT_LENGTH})"

@@ -2,13 +2,13 @@
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { count, ms, percent, plural } from "../data/format.ts";
-import { useLive } from "../data/live.ts";
+import { type Live, useLive } from "../data/live.ts";
 import { rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
 import { Endpoints, Statements } from "../service/endpoints.tsx";
 import { Related } from "../service/related.tsx";
 import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
-import type { ServicePage as Page } from "../service/types.ts";
+import type { Neighbours, ServicePage as Page } from "../service/types.ts";
 import { LinkTraces } from "../trace/links.tsx";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { EnvChoice, Filters } from "../ui/filters.tsx";
@@ -21,10 +21,12 @@ const MAX_VERSIONS = 50;
 export function ServicePage({ id }: { id: string }): JSX.Element {
   const range = rangeOf(place.value.query, 3600);
   const env = place.value.query.get("env");
-  const path = withQuery(`${LOCAL}/service`, { name: id, env, ...windowQuery(range) });
-  const live = useLive<Page>(path, () => path);
+  const asked = withQuery("", { name: id, env, ...windowQuery(range) });
+  const live = useLive<Page>(asked, () => `${LOCAL}/service${asked}`);
+  const calls = useLive<Neighbours>(asked, () => `${LOCAL}/neighbours${asked}`);
+  const unanswered = calls.data?.callers.reduce((sum, edge) => sum + edge.unanswered, 0) ?? 0;
   const among = { service: id, env, ...rangeQuery(range) };
-  const asCallee = live.data?.callers.find((edge) => edge.to_kind !== "service");
+  const asCallee = calls.data?.callers.find((edge) => edge.to_kind !== "service");
   return (
     <>
       <Heading title={asCallee?.to_title ?? id} crumb={["Services", "#/"]}>
@@ -50,58 +52,66 @@ export function ServicePage({ id }: { id: string }): JSX.Element {
         <EnvChoice />
       </Filters>
       <Related services={[id]} env={env} range={rangeQuery(range)} />
-      <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
+      {unanswered > 0 && (
+        <p class="failed">
+          {plural(unanswered, "call")} to {id} got no answer. Only its callers have counted them.
+        </p>
+      )}
+      <Loaded live={live}>{(page) => <Detail page={page} calls={calls} />}</Loaded>
     </>
   );
 }
 
-function Detail({ page }: { page: Page }): JSX.Element {
-  const unanswered = page.callers.reduce((sum, edge) => sum + edge.unanswered, 0);
-  const callers = <Table title="Callers" rows={page.callers} columns={{ Caller: linkTo("from"), ...CALLS }} />;
+function Callers({ edges }: { edges: Neighbours["callers"] }): JSX.Element {
+  return <Table title="Callers" rows={edges} columns={{ Caller: linkTo("from"), ...CALLS }} />;
+}
+
+/** A store, a host, or a service that has sent no spans. */
+function OnlyCalled({ neighbours }: { neighbours: Neighbours }): JSX.Element {
   return (
     <>
-      {unanswered > 0 && (
-        <p class="failed">
-          {plural(unanswered, "call")} to {page.service} got no answer. Only its callers have counted them.
-        </p>
-      )}
-      {page.points.length === 0 ? (
-        <>
-          {page.statements.length > 0 ? (
-            <Statements page={page} />
-          ) : (
-            <Panel>
-              {page.callers.length > 0 ? (
-                <Empty title="No spans of its own in this time range">It is known from its callers.</Empty>
-              ) : (
-                <Empty title="No requests in this time range">Try a longer time range.</Empty>
-              )}
-            </Panel>
-          )}
-          {callers}
-        </>
+      {neighbours.statements.length > 0 ? (
+        <Statements page={neighbours} />
       ) : (
-        <>
-          <Charts page={page} />
-          <Endpoints page={page} />
-          <ErrorGroups page={page} />
-          <div class="halves">
-            {callers}
-            <Dependencies page={page} />
-          </div>
-          <Table
-            title="Versions"
-            note={page.versions.length === MAX_VERSIONS && `The newest ${MAX_VERSIONS}`}
-            rows={page.versions}
-            columns={{
-              Version: (row) => row.version ?? "not set",
-              ...REQUESTS,
-              "First seen": (row) => <Time at={row.first_seen} />,
-              "Last seen": (row) => <Time at={row.last_seen} />,
-            }}
-          />
-        </>
+        <Panel>
+          {neighbours.callers.length > 0 ? (
+            <Empty title="No spans of its own in this time range">It is known from its callers.</Empty>
+          ) : (
+            <Empty title="No requests in this time range">Try a longer time range.</Empty>
+          )}
+        </Panel>
       )}
+      <Callers edges={neighbours.callers} />
+    </>
+  );
+}
+
+function Detail({ page, calls }: { page: Page; calls: Live<Neighbours> }): JSX.Element {
+  if (page.points.length === 0) return <Loaded live={calls}>{(found) => <OnlyCalled neighbours={found} />}</Loaded>;
+  return (
+    <>
+      <Charts page={page} />
+      <Endpoints page={page} />
+      <ErrorGroups page={page} />
+      <Loaded live={calls}>
+        {({ callers, dependencies }) => (
+          <div class="halves">
+            <Callers edges={callers} />
+            <Dependencies edges={dependencies} wholeMs={page.time_ms} />
+          </div>
+        )}
+      </Loaded>
+      <Table
+        title="Versions"
+        note={page.versions.length === MAX_VERSIONS && `The newest ${MAX_VERSIONS}`}
+        rows={page.versions}
+        columns={{
+          Version: (row) => row.version ?? "not set",
+          ...REQUESTS,
+          "First seen": (row) => <Time at={row.first_seen} />,
+          "Last seen": (row) => <Time at={row.last_seen} />,
+        }}
+      />
     </>
   );
 }
@@ -218,14 +228,14 @@ function ErrorGroups({ page }: { page: Page }): JSX.Element {
   );
 }
 
-function Dependencies({ page }: { page: Page }): JSX.Element {
-  const share = (time: number): string => percent((100 * time) / page.time_ms, 1);
-  const waited = page.dependencies.reduce((sum, edge) => sum + edge.time_ms, 0);
+function Dependencies({ edges, wholeMs }: { edges: Neighbours["dependencies"]; wholeMs: number }): JSX.Element {
+  const share = (time: number): string => percent((100 * time) / wholeMs, 1);
+  const waited = edges.reduce((sum, edge) => sum + edge.time_ms, 0);
   return (
     <Table
       title="Time by dependency"
-      note={`${share(Math.max(page.time_ms - waited, 0))} in the service itself`}
-      rows={page.dependencies}
+      note={`${share(Math.max(wholeMs - waited, 0))} in the service itself`}
+      rows={edges}
       columns={{ Dependency: linkTo("to"), Time: (edge) => <b>{share(edge.time_ms)}</b>, ...CALLS }}
     />
   );

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { exact, ms, percent } from "../data/format.ts";
 import { link, place } from "../data/router.ts";
 import { failed, REQUESTS, Table } from "./table.tsx";
-import type { EndpointRow, ServicePage } from "./types.ts";
+import type { EndpointRow, Neighbours, ServicePage } from "./types.ts";
 
 const byTime = (one: { time_ms: number }, other: { time_ms: number }): number => other.time_ms - one.time_ms;
 const riseOf = ({ slower }: EndpointRow): number => (slower ? slower.after_ms - slower.before_ms : 0);
@@ -58,7 +58,7 @@ export function Endpoints({ page }: { page: ServicePage }): JSX.Element {
   );
 }
 
-export function Statements({ page }: { page: ServicePage }): JSX.Element {
+export function Statements({ page }: { page: Neighbours }): JSX.Element {
   const isStore = page.callers.some((edge) => edge.to_kind === "database");
   return (
     <Table

@@ -28,6 +28,14 @@ export interface StatementRow {
   span_id: string;
 }
 
+export interface Neighbours {
+  callers: Edge[];
+  dependencies: (Edge & { time_ms: number })[];
+  /** Of a store, or the operations of a host; the worst first, by time or by errors. */
+  statements: StatementRow[];
+  statement_count: number;
+}
+
 export interface ServicePage {
   service: string;
   now: number;
@@ -35,17 +43,13 @@ export interface ServicePage {
   width_s: number;
   /** Second, requests, errors, p50, p95, p99 in milliseconds. */
   points: [number, number, number, number, number, number][];
-  /** The worst first, by time or by errors; so are the statements of a store and the operations of a host. */
+  /** The worst first, by time or by errors. */
   endpoints: EndpointRow[];
   endpoint_count: number;
-  statements: StatementRow[];
-  statement_count: number;
   /** The duration of all requests together. */
   time_ms: number;
   versions: (Requests & { version: string | null; first_seen: number; last_seen: number })[];
   deployments: { at: number; version: string | null; source: "spans" | "dora" }[];
-  callers: Edge[];
-  dependencies: (Edge & { time_ms: number })[];
   error_groups: {
     error: string;
     resource: string;

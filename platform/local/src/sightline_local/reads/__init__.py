@@ -5,6 +5,7 @@ from sightline_local.reads.inventory import find_active_metrics, find_active_tag
 from sightline_local.reads.journey_runs import RunFilter, find_run, find_runs
 from sightline_local.reads.journeys import Period, find_journey, find_journeys
 from sightline_local.reads.logs import LogFilter, find_logs
+from sightline_local.reads.neighbours import find_neighbours
 from sightline_local.reads.overview import find_overview
 from sightline_local.reads.service import find_service
 from sightline_local.reads.service_map import find_service_map
@@ -24,6 +25,7 @@ __all__ = [
     "find_journeys",
     "find_logs",
     "find_metric_tags",
+    "find_neighbours",
     "find_overview",
     "find_run",
     "find_runs",

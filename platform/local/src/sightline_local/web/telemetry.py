@@ -31,6 +31,7 @@ def routes(backend: Backend, *, has_demo: bool = False) -> list[Route]:
         Route(f"{PREFIX}/flush", pages.flush),
         Route(f"{PREFIX}/traces/{{id}}", pages.trace),
         Route(f"{PREFIX}/service", pages.service),
+        Route(f"{PREFIX}/neighbours", pages.neighbours),
         Route(f"{PREFIX}/endpoint", pages.endpoint),
         Route(f"{PREFIX}/service-map", pages.service_map),
     ]
@@ -93,6 +94,12 @@ class TelemetryPages:
         store, window, env = self._backend.store, read_window(request), request.query_params.get("env") or None
         deployments = self._backend.objects.all(DEPLOYMENT)
         return respond(reads.find_service(store, name, end_ms, window, env=env, deployments=deployments))
+
+    def neighbours(self, request: Request) -> Response:
+        """Return the calls to and from the service, store or host `name`."""
+        name, env = request.query_params.get("name", ""), request.query_params.get("env") or None
+        end_ms = read_end_s(request, self._backend) * 1000
+        return respond(reads.find_neighbours(self._backend.store, name, end_ms, read_window(request), env))
 
     def endpoint(self, request: Request) -> Response:
         """Return the `analysis` of the endpoint `name` of a `service`; None if it has no requests."""
