@@ -98,11 +98,14 @@ def test_two_clicks_lead_to_the_bottleneck_and_its_numbers_are_those_sent(desk):
     assert [row[1:6] for row in read_rows(desk, "Parts")] == [
         ["50 %", "60 ms", "40", "2.4 s", "1.5 ms"],
         ["29.2 %", "35 ms", "1", "1.4 s", "15 ms"],
-        ["11.7 %", "14 ms", "1", "560 ms", "74 ms"],
+        ["11.7 %", "14 ms", "1", "560 ms", "14 ms"],
         ["9.2 %", "11 ms", "\N{EN DASH}", "440 ms", "11 ms"],
     ]
     assert read_rows(desk, "Version beside version")[0][1:] == ["0 ms", "60 ms", "+60 ms", "0 → 40"]
     assert read_rows(desk, "The slowest")[0] == ["Call · rates.test GET /rates", "15 ms", "415 ms", "+400 ms", "1"]
+    page.get_by_role("link", name="up to 40 times a request").click()
+    expect(page.locator("[aria-selected=true]")).to_have_attribute("aria-expanded", "false")
+    page.go_back()
     page.get_by_role("link", name="PostgreSQL store").first.click()
     page.get_by_role("heading", name="PostgreSQL store at 10.0.0.7").wait_for()
     assert read_rows(desk, "Statements") == [[f"{LINES} from web", "2.4 s", "1,600", "0 %", "1.5 ms"]]

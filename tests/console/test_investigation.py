@@ -144,7 +144,7 @@ def test_a_card_speaks_of_an_error_only_if_there_is_one_and_says_when_it_ended(d
     (cause,) = (
         row["cause"] for row in answer["incidents"] if "processor.test" in (row["cause"] or {}).get("title", "")
     )
-    cause |= {"kind": kind, "error": error, "duration_ms": 400, "latest": None, "ended_at": NOW - 60}
+    cause |= {"kind": kind, "error": error, "duration_ms": 400, "latest": None, "ended_at": (NOW - 60) * 1000}
     desk.page.route("**/api/local/v1/incidents*", lambda route: route.fulfill(json=answer))
     desk.visit("")
     card = desk.page.get_by_role("article", name="processor.test")

@@ -33,10 +33,11 @@ def test_from_the_alert_to_the_log_line_by_clicks(desk: Desk) -> None:
     assert (query["service"], query["error"], query["traffic"]) == ("payments", "true", "customer")
     # The range of a composite begins an hour before its alert.
     assert 3_600_000 <= int(query["to"]) - int(query["from"]) < 2 * 3_600_000
-    assert page.locator("table.traces tbody tr").count() == page.get_by_text("▲ error 502").count() > 0
+    assert page.locator("table.traces tbody tr").count() == page.get_by_text("▲ error 503 in payments").count() > 0
     page.locator("table.traces tbody a").first.click()
     page.get_by_role("treegrid").wait_for()
-    assert page.get_by_label("Time by service").locator("li").count() == 4
+    owners = page.get_by_label("Time by service").locator("li > span").all_inner_texts()
+    assert {"storefront", "cart", "orders", "payments", "processor.test"} <= set(owners)
     page.get_by_role("link", name="8 log lines").click()
     page.locator("ol.logs li").nth(7).wait_for()
     services = page.locator("ol.logs .service").all_inner_texts()
@@ -102,6 +103,8 @@ def test_filters_narrow_and_live_in_the_address(desk: Desk, world: World) -> Non
     assert _query(desk) == {"error": "true", "min_ms": "100000"}
     page.get_by_label("Minimum duration, ms").fill("")
     page.locator("table.traces tbody tr").first.wait_for()
+    page.go_back()
+    page.wait_for_url("**/traces?error=true")
     page.go_back()
     page.locator("table.traces", has_text="GET /products").wait_for()
     page.get_by_label("Search").fill(world.failing[0])

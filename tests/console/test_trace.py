@@ -110,18 +110,21 @@ def test_search_goes_to_the_next_span(desk: Desk, world: World) -> None:
     desk.page.get_by_label("Find a span").fill("processor.test")
     desk.page.get_by_role("status").get_by_text("3 spans").wait_for()
     _press(desk, "Enter")
-    assert "POST /charges" in desk.focused()
+    desk.page.locator("[aria-selected=true]", has_text="POST /charges").wait_for()
 
 
 def test_ten_thousand_spans_are_usable(desk: Desk) -> None:
     """Only rows in sight are in the document; the last one is two keys away, and so is the one error in it."""
     _open(desk, f"{HUGE:032x}")
     grid = desk.page.get_by_role("treegrid")
-    assert grid.get_attribute("aria-rowcount") == str(SPANS + 1)
+    assert grid.get_attribute("aria-rowcount") == "3"
+    desk.page.get_by_role("button", name="Expand all").click()
+    rows = str(1 + SPANS + 101)  # the heading, the spans, and the folds of the batches and of each one's rows
+    wait_until(lambda: grid.get_attribute("aria-rowcount") == rows)
     assert desk.page.locator(".body [role=row]").count() < 60
     desk.page.locator(".body [role=row]").first.click()
     _press(desk, "End")
-    assert desk.attribute("aria-rowindex") == str(SPANS + 1)
+    assert desk.attribute("aria-rowindex") == rows
     _press(desk, "Home", "n")
     assert f"row {SPANS - 2}" in desk.focused()
     desk.page.locator(".waterfall .body").evaluate("body => { body.scrollTop = 0 }")

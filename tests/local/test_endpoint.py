@@ -114,6 +114,11 @@ def test_calls_that_overlap_add_up_and_lead_to_their_endpoints(store):
     }
 
 
+def test_a_call_that_is_named_after_its_host_has_it_once(store):
+    send(store, [request(10, get("10.0.0.9", 1, 8) | {"resource": "GET 10.0.0.9"})])
+    assert analyse(store).summary == ("80 % of the time is the call `GET` to 10.0.0.9, which takes 8 ms.",)
+
+
 def test_sqlalchemy_s_span_beside_the_driver_s_is_no_second_query(store):
     libraries = [f"opentelemetry.instrumentation.{name}" for name in ("sqlalchemy", "psycopg")]
     outer, inner = (STORE | {"otel.scope.name": name} for name in libraries)

@@ -30,7 +30,7 @@ def fail(work):
             work(os.environ["VALUE"])
         raise SystemExit("no error")
 
-with span("job"):
+with span("job", attributes={"order_id": 1234567890123456789}):
     for database in (lite, postgres):
         database.execute("CREATE TABLE users (name text PRIMARY KEY, age int NOT NULL)")
         database.execute("INSERT INTO users VALUES ('plum', 73917391)")
@@ -79,6 +79,7 @@ def test_values_neither_leave_nor_raise(mode, launcher, request, redis_url, tmp_
         assert value not in sent, sent[sent.find(value) - 200 :][:300]
     assert b"INSERT INTO users VALUES (?, ?)" in sent
     assert b"Key (name)=(?) already exists" in sent
+    assert mode == "otel" or b"1234567890123456789" in sent
     resources = [span.resource for span in state.spans()]
     assert {"SET", "own", "linked"} <= set(resources)
     assert (resources.count("failing"), resources.count("odd")) == (12, 10)

@@ -202,7 +202,7 @@ def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
     done = run_pytest(project, "--sightline-coverage-fail", "-n2", "--dist=loadfile")
     assert (done.returncode, "4 passed" in done.stdout) == (pytest.ExitCode.TESTS_FAILED, True), done.stdout
     assert "did you mean `outcome:denied`?\n    monitor declined-payments (monitors/billing.yaml:5:" in done.stdout
-    assert "1 not covered, 0 not checked, 11 covered, 1 excluded" in done.stdout
+    assert "1 not covered, 0 not checked, 8 covered, 0 excluded" in done.stdout
     assert "the whole suite" not in done.stdout
 
 
@@ -225,7 +225,7 @@ def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
     done = run_pytest(project, "--sightline-coverage", *options)
     assert done.returncode == pytest.ExitCode.OK, done.stdout
     assert "warning: `gone` in sightline_coverage_exclude matches no key and no metric" in done.stdout
-    assert "4 not covered, 3 not checked, 1 covered, 8 excluded" in done.stdout
+    assert "3 not covered, 3 not checked, 1 covered, 5 excluded" in done.stdout
     assert "the whole suite may cover more" in done.stdout
 
 

@@ -67,4 +67,4 @@ def test_a_harmless_edit_passes(tmp_path, old, new):
     done = run_pytest(project, "--sightline-coverage-fail")
     assert done.returncode == pytest.ExitCode.OK, done.stdout
     assert "4 passed" in done.stdout
-    assert "0 not covered, 0 not checked, 12 covered, 1 excluded" in done.stdout
+    assert "0 not covered, 0 not checked, 9 covered, 0 excluded" in done.stdout

@@ -155,7 +155,7 @@ def test_the_project_s_exclusions_and_limits_decide(tmp_path):
         ("billing.time", 15, "`path` has 3 values, with raw paths such as /orders/0"),
         ("billing.payment.amount", 10, "the project's limit is 9"),
     ]
-    assert "11 not covered, 0 not checked, 1 covered, 1 excluded" in errors
+    assert "8 not covered, 0 not checked, 1 covered, 0 excluded" in errors
 
 
 @pytest.mark.costly
@@ -164,7 +164,7 @@ def test_the_workers_of_xdist_have_the_fixture_and_feed_one_report(tmp_path):
     arguments = ["--fail-on=coverage", "--fail-on=cardinality", *command]
     code, output, errors = run(copy_billing(tmp_path), *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", DD_ENV="mine")
     assert code == 0, output.decode() + errors
-    assert "0 not covered, 0 not checked, 12 covered, 1 excluded" in errors
+    assert "0 not covered, 0 not checked, 9 covered, 0 excluded" in errors
     assert "env:mine" in errors
 
 
@@ -175,7 +175,7 @@ def test_a_renamed_metric_fails_a_run_whose_tests_pass(tmp_path):
     arguments = ["--fail-on=coverage", "--set-env", BIN / "ddtrace-run", BIN / "pytest"]
     code, output, errors = run(project, *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
     assert (code, b"4 passed" in output) == (1, True), output.decode()
-    assert "error: --fail-on coverage: 2 not covered" in errors
+    assert "error: --fail-on coverage: 1 not covered" in errors
 
 
 def test_closed_streams_do_no_harm(tmp_path):

@@ -107,5 +107,7 @@ export function plural(value: number, one: string, many = `${one}s`): string {
 }
 
 export function text(value: unknown): string {
+  // It was sent as a float, so its last digits are unknown; written out, they would look exact.
+  if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) return value.toExponential();
   return typeof value === "string" ? value : JSON.stringify(value, null, 1);
 }

@@ -111,7 +111,7 @@ export function Parts({ parts, colour }: { parts: PartTime[]; colour: Colour }):
   return (
     <Table
       title="Parts"
-      note="Calls that overlap share their time"
+      note="The p95 of a query or a call is that of a single one"
       rows={parts}
       limit={12}
       stacks
@@ -126,7 +126,7 @@ export function Parts({ parts, colour }: { parts: PartTime[]; colour: Colour }):
         "Per request": (row) => ms(row.mean_ms),
         "Calls per request": (row) => exact(row.calls),
         "Total time": (row) => ms(row.total_ms),
-        "p95 of a call": (row) => ms(row.p95_ms),
+        p95: (row) => ms(row.p95_ms),
         Example: (row) => (
           <a href={traceLink(row.example)} aria-label={`Trace of ${shortName(row.part)}`}>
             Trace

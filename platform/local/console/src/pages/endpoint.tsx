@@ -63,7 +63,6 @@ export function EndpointPage({ service, name }: { service: string; name: string 
 function Answer({ analysis }: { analysis: Analysis }): JSX.Element {
   const { version, baseline, release, slowest } = analysis;
   const colour = chooseColours(analysis);
-  const all = analysis.versions.reduce((sum, each) => sum + each.requests, 0);
   return (
     <>
       <Panel class="answer">
@@ -75,10 +74,7 @@ function Answer({ analysis }: { analysis: Analysis }): JSX.Element {
         <Division parts={analysis.parts} colour={colour} />
         <dl>
           <Fact name="Version">{version.name}</Fact>
-          <Fact name="Requests">
-            {exact(version.requests)}
-            {all > version.requests && ` of ${exact(all)}`}
-          </Fact>
+          <Fact name="Requests">{exact(version.requests)}</Fact>
           <Fact name="Errors">{failed(version.errors / version.requests)}</Fact>
           <Fact name="Mean">{ms(version.total_ms / version.requests)}</Fact>
           <Fact name="p50">{ms(version.p50_ms)}</Fact>

@@ -88,7 +88,7 @@ function Answer({ report }: { report: Report }): JSX.Element {
   const [best] = report.causes;
   const alerts = report.timeline.filter((event) => event.kind === "alert").map((event) => event.text);
   const missing = report.missing.length > 0 && (
-    <Panel title="Not compared, or only in part">
+    <Panel title="Missing, or compared only in part">
       <dl class="pairs">
         {report.missing.map(({ signal, reason }) => (
           <Fact key={signal + reason} name={signal}>

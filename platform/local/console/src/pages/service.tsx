@@ -33,7 +33,7 @@ export function ServicePage({ id }: { id: string }): JSX.Element {
         {!asCallee && (
           <a
             class="button primary"
-            href={link(["investigation"], { service: id, env, from: range.from, to: range.to })}
+            href={link(["investigation"], { service: id, env, from: place.value.query.get("from"), to: range.to })}
           >
             Investigate
           </a>

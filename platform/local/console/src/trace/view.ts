@@ -30,8 +30,10 @@ export class View {
 
   constructor(tree: Tree) {
     const { query } = place.peek();
-    this.active = signal(query.get("span"));
-    const linked = tree.nodes.get(query.get("span") ?? "");
+    const id = query.get("span");
+    // The first of repeated spans stands for their row.
+    const linked = tree.nodes.get(`fold-${id}`) ?? tree.nodes.get(id ?? "");
+    this.active = signal(linked?.id ?? id);
     const open = new Set(linked ? above(linked) : []);
     this.collapsed = signal(new Set(tree.ordered.filter(({ id, fold }) => fold && !open.has(id)).map(({ id }) => id)));
     const [, from, length] = /^(\d{1,16})_([1-9]\d{0,15})$/.exec(query.get("zoom") ?? "") ?? [];

@@ -160,6 +160,10 @@ function Line({ row, index, style, active, view }: LineProps): JSX.Element {
   );
 }
 
+/** An ORM's list of columns would push the table out of the row. */
+const withoutColumns = (statement: string): string =>
+  statement.replaceAll(" . ", ".").replace(/^SELECT (?:(?! FROM ).){30,} FROM /, "SELECT … FROM ");
+
 function SpanName({ row, open, below }: { row: Row; open: boolean; below: boolean }): JSX.Element | null {
   if (row.item.kind !== "span") return null;
   const { span, errorsBelow, spansBelow, fold } = row.item.node;
@@ -169,7 +173,7 @@ function SpanName({ row, open, below }: { row: Row; open: boolean; below: boolea
       <b>{span.service}</b>
       {fold && <span class="flag repeats">{exact(fold.count)} ×</span>}
       <span class="resource" title={span.resource}>
-        {span.resource}
+        {span.type === "sql" ? withoutColumns(span.resource) : span.resource}
       </span>
       {span.error && (
         <span class="flag bad-text">

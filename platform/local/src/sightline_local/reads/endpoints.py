@@ -8,6 +8,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from sightline_core.lookup_indexes import group_by
+from sightline_investigation.spans.calls import IS_REQUEST
 from sightline_investigation.spans.endpoints.analysis import EndpointQuestion, analyse_endpoint
 from sightline_investigation.spans.endpoints.model import Endpoint
 from sightline_investigation.spans.endpoints.versions import choose_baseline, choose_current
@@ -26,17 +27,18 @@ _MIN_FACTOR = 1.25
 _MIN_RISE_NS = 1_000_000
 _MIN_SLOWER_SHARE = 0.8
 """Of the later requests, so many must exceed the earlier median. By chance, half of them do."""
-_REQUESTS = f"FROM spans WHERE {IN_RANGE} AND service = $4 AND entry"
+REQUESTS = f"FROM spans WHERE {IN_RANGE} AND service = $4 AND {IS_REQUEST}"
+"""SQL for the requests of a service, which is the parameter after those of `IN_RANGE`."""
 _TOTALS = f"""
 SELECT count(*) OVER (), * FROM (
     SELECT resource, count(*), count_if(error) AS errors, sum(duration_ns) / 1e6 AS time_ms,
-        quantile_cont(duration_ns, [0.5, 0.95]) {_REQUESTS} GROUP BY resource
+        quantile_cont(duration_ns, [0.5, 0.95]) {REQUESTS} GROUP BY resource
 ) ORDER BY {WORST_FIRST}, resource LIMIT {_MAX_ENDPOINTS}
 """
 _ENDS = f"""
 SELECT resource, nullif(version, ''), count(*), min(start_ns), max(start_ns),
     min_by(duration_ns, start_ns, {_COMPARED}), max_by(duration_ns, start_ns, {_COMPARED})
-{_REQUESTS} AND resource IN (SELECT unnest($5::VARCHAR[])) GROUP BY ALL
+{REQUESTS} AND resource IN (SELECT unnest($5::VARCHAR[])) GROUP BY ALL
 """
 
 

@@ -8,12 +8,11 @@ from typing import Any
 from sightline_datadog.names import normalize_service, normalize_tag
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.calls import IN_ENV, IN_RANGE
-from sightline_local.reads.endpoints import list_endpoints
+from sightline_local.reads.endpoints import REQUESTS, list_endpoints
 from sightline_local.reads.sql_conditions import hex_id
 from sightline_local.store import Store
 
 PARTS = 60
-_REQUESTS = f"FROM spans WHERE {IN_RANGE} AND service = $4 AND entry"
 
 _MAX_GROUPS = 20
 # Only numbers are aggregated: a million different messages would not fit into the memory.
@@ -81,7 +80,7 @@ def find_service(
     bounds = ((now_ms - window_s * 1000) * 1_000_000, now_ms * 1_000_000, env)
     points = store.rows(
         "SELECT start_ns // $5 AS part, count(*), count_if(error), quantile_cont(duration_ns, [0.5, 0.95, 0.99]), "
-        f"sum(duration_ns) {_REQUESTS} GROUP BY part ORDER BY part",
+        f"sum(duration_ns) {REQUESTS} GROUP BY part ORDER BY part",
         (*bounds, name, width_s * 1_000_000_000),
     )
     return {

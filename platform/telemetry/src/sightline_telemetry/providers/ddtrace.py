@@ -100,7 +100,11 @@ class _Handle:
 
     def set_attribute(self, key: str, value: AttributeValue) -> None:
         key = to_text(key)
-        self._span.set_tag(key, str(value).lower() if isinstance(value, bool) else to_attribute(key, value))
+        tag = to_attribute(key, value)
+        # ddtrace sends numbers as floats, in which a long ID would lose its last digits.
+        if isinstance(tag, bool) or (isinstance(tag, int) and abs(tag) > 2**53):
+            tag = str(tag).lower()
+        self._span.set_tag(key, tag)
 
     def record_error(self, error: BaseException) -> None:
         if getattr(error, "__traceback__", None) is None:  # it was never raised, and ddtrace would ignore it

@@ -65,8 +65,8 @@ class PartTime:
     Attributes:
         mean_ms: its time in a request. Parts that run at the same moment share it, so all add up to a request's mean.
         calls: its spans in a request; None for own time.
-        p95_ms: of one call, or of the own time in one request.
-        example: its longest span in a request that spends the median time on it.
+        p95_ms: of one call; of own time or a template, of its time in one request.
+        example: a span of it in a request that spends the median time on it.
     """
 
     part: Part

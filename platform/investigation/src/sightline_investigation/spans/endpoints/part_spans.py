@@ -26,6 +26,8 @@ named AS (
     SELECT s.id, s.parent, s.request, s.kind,
         CASE WHEN s.id = s.request OR s.kind = 'connection' THEN NULL WHEN s.kind = 'own' THEN s.step
             WHEN s.kind = 'template' THEN s.template WHEN s.kind IN ('query', 'cache') THEN s.short_query
+            -- Some tracers put the host into a call's name, where it would lose its digits.
+            WHEN s.called IS NULL AND ends_with(s.label, ' ' || s.address) THEN replace(s.label, ' ' || s.address, '')
             ELSE coalesce(s.called, s.resource) END AS name,
         if(s.kind IN ('own', 'template'), NULL, coalesce(s.peer, s.callee_name)) AS peer,
         if(s.kind = 'own', NULL, s.system) AS system, if(s.kind = 'query', s.query, NULL) AS query,

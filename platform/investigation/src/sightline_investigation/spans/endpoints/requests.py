@@ -12,6 +12,7 @@ from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.endpoints.division import Interval, divide_time
 from sightline_investigation.spans.endpoints.model import Contrast, Difference, Example, Part, PartTime
 from sightline_investigation.spans.endpoints.part_spans import format_example
+from sightline_investigation.spans.endpoints.repeats import MIN_REPEATS
 
 OWN_TIME = Part("own")
 _MIN_NAMED_SHARE = 0.05
@@ -42,7 +43,7 @@ class _Span(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Spent:
-    """The time that one request spends on a part, the durations of its calls, and the span with the most time."""
+    """The time that one request spends on a part, the durations of its calls, and one of its spans."""
 
     ms: float
     calls_ms: tuple[float, ...]
@@ -74,11 +75,18 @@ def _divide(spans: Sequence[_Span], parts: Mapping[int, Part]) -> DividedRequest
         parts[key]: Spent(
             sum(times.get(span.id, 0) for span in group) / MS,
             tuple((span.end - span.start) / MS for span in group if span.is_call),
-            max(group, key=lambda span: times.get(span.id, 0)).ids,
+            _choose_example(group, times).ids,
         )
         for key, group in group_by(spans, lambda span: span.part).items()
     }
     return DividedRequest(root.version, root.weight, (root.end - root.start) / MS, root.ids, spent)
+
+
+def _choose_example(spans: Sequence[_Span], times: Mapping[int, float]) -> _Span:
+    """Return the span with the most time; of repeated ones the first, which stands for all in a trace."""
+    if len(spans) >= MIN_REPEATS:
+        return spans[0]
+    return max(spans, key=lambda span: times.get(span.id, 0))
 
 
 def list_named_spans(groups: Iterable[Sequence[DividedRequest]]) -> set[Part]:
@@ -122,7 +130,7 @@ def _measure(part: Part, uses: Sequence[tuple[Spent, float]], count: float, whol
         mean_ms=total_ms / count,
         total_ms=total_ms,
         calls=None if part.kind == "own" else sum(weight for _, weight in calls) / count,
-        p95_ms=find_quantile(calls or times, 0.95),
+        p95_ms=find_quantile(times if part.kind == "template" or not calls else calls, 0.95),
         example=format_example(*next(spent.span for spent, _ in uses if spent.ms == median_ms)),
     )
 
