@@ -164,6 +164,16 @@ def test_a_store_has_its_statements_and_its_traces(store):
         assert [(int(row["trace_id"], 16), row["error"]) for row in found] == [(trace, trace == 2) for trace in traces]
 
 
+def test_a_request_waited_for_a_server_that_ends_its_span_late(store):
+    answer = span("GET /stock", 12, 45, kind="server", entry=True, service="stock")
+    file = {"db.system": "sqlite", "db.name": "/srv/data/shop.db"}
+    send(store, [request(100, get("stock", 10, 40, answer), query(LINES, 60, 12, tags=file))])
+    trace = reads.find_trace(store, "1")
+    assert [row["critical"] for row in trace["spans"]] == [True] * 4
+    shares = {row["owner"]: round(100 * row["share"]) for row in trace["shares"]}
+    assert shares == {"web": 50, "stock": 38, "SQLite shop.db": 12}
+
+
 def test_a_trace_has_its_folds_its_path_and_its_owners(store):
     rows = [span("row", 2 * row, 2, query(LINES, 2 * row, 1, service="postgres", entry=True)) for row in range(10)]
     renamed = get("rates.test", 30, 60, service="requests", entry=True)

@@ -31,9 +31,9 @@ _SYSTEMS = {
 def name_store(peer: str, system: str, database: str | None) -> str:
     """Return "PostgreSQL `store` at 10.0.0.7:6543". The `peer` is its address, or else its system or database."""
     name = _SYSTEMS.get(system, system.capitalize())
-    # Redis numbers its databases.
+    # Redis numbers its databases, and SQLite's is a path.
     if database and not database.isdecimal():
-        name += f" `{database}`"
+        name += f" `{database.rpartition('/')[2]}`"
     if peer not in {system, database} and _SYSTEMS.get(peer) != _SYSTEMS.get(system, system):
         name += f" at {peer}"
     return name

@@ -10,7 +10,8 @@ The table `spans` has, besides the columns of the input:
 - `store`, `store_kind`, `statement`: the database, cache or queue that it calls, unless that is embedded;
   `system` and `database` are its product and name;
 - `callee_name`, `callee_kind`, `query`, `short_query`: the like for any call, also of an embedded database;
-- `template`: the name of the one that it renders; `step`: the most telling of its name and its resource;
+- `template`: the name of the one that it renders; `step`: the more telling of its name and its resource, if it
+  is not only a framework's wrapper of the whole request;
 - `address`, `role`: as in `calls`. The parts of a call are left out, so their time is the call's own;
 - `alias`: the service under which ddtrace sent it, if that is not the one that made the call;
 - `pod`, `node`, `zone`: where it ran; `tenant`: its own, else the first of its trace;
@@ -207,7 +208,9 @@ joined AS (
         operation, depth, o.* EXCLUDE (id, answered, called), target.pod, target.node, target.zone, target.rpc,
         coalesce(target.tenant, tenants.first) AS tenant,
         coalesce(target.template, if(type = 'template', label, NULL)) AS template,
-        if(regexp_matches(s.resource, '^([A-Z]+ )?/') AND contains(name, '.'), name, s.resource) AS step,
+        CASE WHEN name = 'flask.application' THEN NULL
+            WHEN regexp_matches(s.resource, '^([A-Z]+ )?/') AND contains(name, '.') THEN name
+            ELSE s.resource END AS step,
         coalesce(children, 0) AS children, greatest(s.duration_ns - coalesce(covered, 0), 0)::BIGINT AS self_ns,
         -- Some tracers give no kind to the span of a call.
         coalesce(o.answered, CASE WHEN NOT l.entry THEN callee END) AS answered,

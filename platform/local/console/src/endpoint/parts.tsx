@@ -8,6 +8,7 @@ import { Quoted } from "../ui/parts.tsx";
 import type { Analysis, Contrast, Example, Part, PartTime } from "./types.ts";
 
 const COLOURED = 8;
+const MIN_COLOURED_SHARE = 0.01;
 const GREY = "hue9";
 const KINDS = {
   query: "Query",
@@ -26,7 +27,8 @@ export function chooseColours({ parts, release, slowest }: Analysis): Colour {
   const largest = [...parts, ...(release?.parts ?? []), ...(slowest?.parts ?? [])]
     .map((row) => [JSON.stringify(row.part), "mean_ms" in row ? row.mean_ms : row.before_ms] as const)
     .toSorted((one, other) => other[1] - one[1]);
-  const keys = [...new Set(largest.map(([key]) => key))].slice(0, COLOURED);
+  const leastMs = MIN_COLOURED_SHARE * parts.reduce((sum, row) => sum + row.mean_ms, 0);
+  const keys = [...new Set(largest.flatMap(([key, time]) => (time >= leastMs ? key : [])))].slice(0, COLOURED);
   return (part) => {
     const at = keys.indexOf(JSON.stringify(part));
     return at < 0 ? GREY : `hue${at}`;

@@ -35,12 +35,12 @@ def outline_trace(store: Store, trace_lo: int, start_ns: int, spans: Sequence[Sp
     - `critical`: whether the trace's request waited for it;
     - `fold`: one key for equal spans below one parent, if they are many, and for the equal spans below those.
     """
-    known = {span["span_id"] for span in spans}
+    known = {span["span_id"]: span for span in spans}
     children = group_by(spans, lambda span: span["parent_id"] if span["parent_id"] in known else None)
     end_ns = max(span["start_offset_ns"] + span["duration_ns"] for span in spans)
     callees = {row[0]: row[1:] for row in store.rows(_CALLEES, (trace_lo, start_ns, start_ns + end_ns))}
     owners = _name_owners(children, callees)
-    intervals = [_read_interval(span, has_parent=span["parent_id"] in known) for span in spans]
+    intervals = [_read_interval(span, known.get(span["parent_id"])) for span in spans]
     consumers = {
         int(span["span_id"], 16) for span in spans if span["kind"] == "consumer" and span["parent_id"] in known
     }
@@ -50,7 +50,7 @@ def outline_trace(store: Store, trace_lo: int, start_ns: int, spans: Sequence[Sp
     shares: dict[str, float] = defaultdict(float)
     outlined = []
     for span, interval in zip(spans, intervals, strict=True):
-        owner = owners.get(span["span_id"], span["service"])
+        owner: str = owners.get(span["span_id"]) or span["service"]
         shares[owner] += times.get(interval.id, 0)
         outlined.append(span | {"owner": owner, "critical": interval.id in path, "fold": folds.get(span["span_id"])})
     whole_ns = sum(shares.values()) or 1
@@ -58,10 +58,15 @@ def outline_trace(store: Store, trace_lo: int, start_ns: int, spans: Sequence[Sp
     return {"spans": outlined, "shares": [{"owner": owner, "share": ns / whole_ns} for owner, ns in ranked]}
 
 
-def _read_interval(span: Span, *, has_parent: bool) -> Interval:
-    parent = int(span["parent_id"], 16) if has_parent else None
+def _read_interval(span: Span, parent: Span | None) -> Interval:
     start = span["start_offset_ns"]
-    return Interval(int(span["span_id"], 16), parent, start, start + span["duration_ns"])
+    end = start + span["duration_ns"]
+    if parent is None:
+        return Interval(int(span["span_id"], 16), None, start, end)
+    # A server ends its span after its caller has the answer.
+    if span["kind"] == "server":
+        end = max(min(end, parent["start_offset_ns"] + parent["duration_ns"]), start)
+    return Interval(int(span["span_id"], 16), int(parent["span_id"], 16), start, end)
 
 
 def _name_owners(children: Mapping[str | None, Sequence[Span]], callees: Mapping[str, Any]) -> dict[str, str]:
@@ -89,7 +94,7 @@ def _find_folds(children: Mapping[str | None, Sequence[Span]], owners: Mapping[s
     def find_shape(span: Span) -> tuple[object, ...]:
         return owners[span["span_id"]], span["name"], _ID.sub("?", span["resource"]), span["error"]
 
-    folds = {}
+    folds: dict[str, str] = {}
     pending = [(children.get(None, ()), MIN_REPEATS)]
     while pending:
         siblings, minimum = pending.pop()
