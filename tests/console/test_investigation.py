@@ -79,7 +79,7 @@ def test_telemetry_stays_text_and_fits_a_phone(desk, open_view):
 def test_without_a_cause_the_verdict_comes_with_what_was_missing(desk, verdict, words):
     show(desk, replace(build_report("logs"), verdict=verdict, causes=()))
     expect(desk.page.locator(".investigation .panel")).to_contain_text(
-        [words, "Not compared", "Nearby changes", "Other measures"]
+        [words, "Missing", "Nearby changes", "Other measures"]
     )
 
 

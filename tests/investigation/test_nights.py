@@ -293,4 +293,4 @@ def test_a_slow_cause_has_the_largest_part_of_its_endpoint():
     report = night(lambda second: page(query(ms=400 if second >= 800 else 2))).ask("web")
     bottleneck = report.causes[0].bottleneck
     assert (bottleneck.service, bottleneck.endpoint) == ("web", "GET /")
-    assert bottleneck.text.startswith("95 % of the time is one query on `customer`, which takes ")
+    assert bottleneck.text.startswith("95 % of the time is one query on `customer`, ")

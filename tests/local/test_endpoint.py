@@ -91,7 +91,7 @@ def test_a_release_that_brings_an_n_plus_one(store):
 def test_a_statement_that_has_only_changed_did_not_bring_its_time(store):
     old, new = (request(50, query(text, 1, 40)) for text in ("SELECT id FROM orders", "SELECT id, note FROM orders"))
     send(store, [*[old | {"version": "1"}] * 6, *[new | {"version": "2"}] * 6])
-    assert analyse(store).summary == ("80 % of the time is one query on `orders`, which takes 40 ms.",)
+    assert analyse(store).summary == ("80 % of the time is one query on `orders`, 40 ms a request.",)
 
 
 def test_calls_that_overlap_add_up_and_lead_to_their_endpoints(store):
@@ -116,7 +116,7 @@ def test_calls_that_overlap_add_up_and_lead_to_their_endpoints(store):
 
 def test_a_call_that_is_named_after_its_host_has_it_once(store):
     send(store, [request(10, get("10.0.0.9", 1, 8) | {"resource": "GET 10.0.0.9"})])
-    assert analyse(store).summary == ("80 % of the time is the call `GET` to 10.0.0.9, which takes 8 ms.",)
+    assert analyse(store).summary == ("80 % of the time is the call `GET` to 10.0.0.9, 8 ms a request.",)
 
 
 def test_sqlalchemy_s_span_beside_the_driver_s_is_no_second_query(store):

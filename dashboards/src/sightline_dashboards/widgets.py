@@ -14,12 +14,10 @@ type Queries = Mapping[str, str | Mapping[str, Any]]
 COLUMNS = 12
 """The width of an `ordered` dashboard."""
 _CANONICAL_UNITS = {"%": "percent", "s": "second", "ms": "millisecond", "B": "byte"}
-_GAUGE = re.compile(
-    r"^(system|process|runtime|container|docker|kubernetes\w*|k8s|jvm|aws|azure|gcp|postgresql|mysql|redis|kafka)\."
-    r"|(^|[._])(depth|length|lag|backlog|pending|queued|waiting|active|running|ready|idle|open|current|available|free"
-    r"|used|usage|utili[sz]ation|memory|connections|replicas|workers|threads|sessions|in_?flight|stock|level)($|[._])"
+_MEASURE_OF_EVENTS = re.compile(
+    r"^trace\.|(^|[._])(amount|revenue|price|value|duration|latency)([._](ms|seconds|cents))?$"
 )
-"""A query does not tell its metric's type, and the `sum:` of a gauge adds only series. These names are of gauges."""
+"""A query does not tell its metric's type, and the `sum:` of a gauge must not add up. These name distributions."""
 _PERCENTILE = re.compile(r"p[0-9.]+")
 
 
@@ -80,9 +78,9 @@ def value(
 ) -> Widget:
     """Return a widget with one number for the selected time range.
 
-    `sum:`, `count:`, `min:`, `max:` and `p95:` apply to the whole time range. Rates, and the `sum:` of a metric with a
-    gauge's name, are averaged. `aggregator` overrides that: avg, sum, min, max, last or percentile. `unit` is shown
-    after the number.
+    `.as_count()`, `count:`, `min:`, `max:` and `p95:` apply to the whole time range, and so does the `sum:` of an
+    amount or a duration. Other queries are averaged. `aggregator` overrides that: avg, sum, min, max, last or
+    percentile. `unit` is shown after the number.
     """
     request = {
         "response_format": "scalar",
@@ -256,7 +254,7 @@ def _is_count(expression: tree.Expression) -> bool:
 
 def _counts_events(query: tree.MetricQuery) -> bool:
     if query.aggregator == "sum":
-        return not query.has("rollup") and not _GAUGE.search(query.metric)
+        return not query.has("rollup") and bool(_MEASURE_OF_EVENTS.search(query.metric))
     return query.aggregator == "count"
 
 

@@ -52,7 +52,7 @@ _MAX_RESOURCE_LENGTH = 5000  # as in Datadog: an ORM's list of columns comes bef
 _MARGIN_NS = 60_000 * MS
 _DRAW = "(hash(trace_lo) % 1000003 / 1000003)"
 _AROUND = f"(reference OR start_ns >= $since - {_MARGIN_NS} AND start_ns < $end + {_MARGIN_NS})"
-_ID = r"\b([0-9a-fA-F-]{16,}|[0-9]+)\b"
+ID_IN_NAME = r"\b([0-9a-fA-F-]{16,}|[0-9]+)\b"
 
 
 def select_period(column: str) -> str:
@@ -114,7 +114,7 @@ FROM {peers.read_targets(f"{_INPUT} JOIN chosen USING (trace_lo) WHERE {_AROUND}
 _BUILD = f"""
 CREATE TABLE numbered AS
 WITH names AS (
-    SELECT resource, regexp_replace(regexp_replace(resource, '{_ID}', '?', 'g'), '\\s+', ' ', 'g') AS name
+    SELECT resource, regexp_replace(regexp_replace(resource, '{ID_IN_NAME}', '?', 'g'), '\\s+', ' ', 'g') AS name
     FROM (SELECT DISTINCT resource FROM raw)),
 once AS (SELECT min(rowid) AS kept FROM raw GROUP BY reference, trace_lo, span_id)
 SELECT raw.* REPLACE (coalesce(names.name, '') AS resource), hash(trace_lo, reference) AS trace, raw.resource AS label,

@@ -10,12 +10,13 @@ from sightline_investigation.spans.calls import IS_OUTGOING, IS_RENAMED, name_ca
 from sightline_investigation.spans.endpoints.division import Interval, divide_time, find_critical_path
 from sightline_investigation.spans.endpoints.repeats import MIN_REPEATS
 from sightline_investigation.spans.peers import read_targets
+from sightline_investigation.spans.sample import ID_IN_NAME
 from sightline_investigation.stores import name_store
 from sightline_local.store import Store
 
 type Span = dict[str, Any]
 
-_ID = re.compile(r"\b(?:[0-9a-fA-F-]{16,}|[0-9]+)\b")
+_ID = re.compile(ID_IN_NAME)
 _PLACED = f"""(
     WITH trace AS MATERIALIZED (FROM spans WHERE trace_lo = $1 AND start_ns BETWEEN $2 AND $3)
     SELECT s.*, p.service <> s.service AS entered, p.kind IN ('server', 'consumer') AS in_handler
@@ -70,7 +71,7 @@ def _read_interval(span: Span, parent: Span | None) -> Interval:
 
 
 def _name_owners(children: Mapping[str | None, Sequence[Span]], callees: Mapping[str, Any]) -> dict[str, str]:
-    """A call that has spans below it is its maker's, since those have the callee's time."""
+    """Return each span's `owner`. A call that a traced service answers has only the caller's and the network's time."""
     owners = {}
     pending = [(span, span["service"]) for span in children.get(None, ())]
     while pending:

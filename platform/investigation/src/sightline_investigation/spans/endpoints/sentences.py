@@ -41,7 +41,7 @@ def describe_largest(first: PartTime) -> str:
         return f"{clause}, or waiting that no span shows"
     if first.calls >= _MIN_CALLS:
         return f"{clause}, {_format_calls(first.calls)}{_describe_origins(first.repeat)}"
-    return f"{clause}, which takes {format_value(first.mean_ms / (first.calls or 1), 'ms')}"
+    return f"{clause}, {format_value(first.mean_ms, 'ms')} a request"
 
 
 def summarize(
@@ -82,7 +82,7 @@ def _describe_history(part: Part, release: Contrast, baseline: Version, version:
         return f"it came with {_name_version(version)}"
     if row.before_calls and (row.after_calls or 0) >= _MIN_FACTOR * row.before_calls:
         return f"with {_name_version(baseline)} it was {_format_calls(row.before_calls)}"
-    return f"with {_name_version(baseline)} it took {format_value(row.before_ms, 'ms')} a request"
+    return f"with {_name_version(baseline)} it was {format_value(row.before_ms, 'ms')}"
 
 
 def _describe_small_parts(parts: Sequence[PartTime]) -> Iterator[str]:
