@@ -115,7 +115,5 @@ def test_no_metric_is_no_pass():
 
 @pytest.mark.parametrize("has_lost_metrics", [False, True])
 def test_lost_metrics_are_no_pass(has_lost_metrics):
-    report = Report(
-        0, 0, [], "no project", measure("kind", "ab"), None, [], has_telemetry=True, has_lost_metrics=has_lost_metrics
-    )
+    report = Report(0, 0, [], "no project", measure("kind", "ab"), None, [], has_lost_metrics)
     assert bool(report.explain_failure("cardinality")) is has_lost_metrics

@@ -22,7 +22,7 @@ def add_options(parser: pytest.Parser) -> None:
     listing = "list the monitors, SLOs and widgets whose queries match nothing that the tests send"
     group.addoption("--sightline-coverage", action="store_true", help=listing)
     group.addoption(
-        "--sightline-coverage-fail", action="store_true", help="list them, and fail if a monitor or SLO is among them"
+        "--sightline-coverage-fail", action="store_true", help="fail if a monitor or SLO gets no data from the tests"
     )
     parser.addini(EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
 

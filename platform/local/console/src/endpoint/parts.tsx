@@ -1,13 +1,12 @@
 // The parts of an endpoint's time: as a bar, as a table, and in two groups of requests side by side.
 import type { JSX } from "preact";
 import { NONE, exact, ms, percent } from "../data/format.ts";
-import { link, place } from "../data/router.ts";
-import { endpointLink } from "../service/endpoints.tsx";
-import { Table } from "../service/table.tsx";
+import { link } from "../data/router.ts";
+import { serviceLink, Table } from "../service/table.tsx";
 import { Quoted } from "../ui/parts.tsx";
 import type { Analysis, Contrast, Example, Part, PartTime } from "./types.ts";
 
-const COLOURED = 8;
+const MAX_COLOURED = 8;
 const MIN_COLOURED_SHARE = 0.01;
 const GREY = "hue9";
 const KINDS = {
@@ -28,7 +27,7 @@ export function chooseColours({ parts, release, slowest }: Analysis): Colour {
     .map((row) => [JSON.stringify(row.part), "mean_ms" in row ? row.mean_ms : row.before_ms] as const)
     .toSorted((one, other) => other[1] - one[1]);
   const leastMs = MIN_COLOURED_SHARE * parts.reduce((sum, row) => sum + row.mean_ms, 0);
-  const keys = [...new Set(largest.flatMap(([key, time]) => (time >= leastMs ? key : [])))].slice(0, COLOURED);
+  const keys = [...new Set(largest.flatMap(([key, time]) => (time >= leastMs ? key : [])))].slice(0, MAX_COLOURED);
   return (part) => {
     const at = keys.indexOf(JSON.stringify(part));
     return at < 0 ? GREY : `hue${at}`;
@@ -78,7 +77,6 @@ export function Division({ parts, colour }: { parts: PartTime[]; colour: Colour 
 
 function PartName({ part, colour }: { part: Part; colour: Colour }): JSX.Element {
   const { kind, name, callee, callee_title } = part;
-  const range = { ...Object.fromEntries(place.value.query), version: null, baseline: null };
   return (
     <div class="part">
       <div>
@@ -86,7 +84,7 @@ function PartName({ part, colour }: { part: Part; colour: Colour }): JSX.Element
         {callee && (
           <>
             {" · "}
-            <a href={part.is_endpoint && name ? endpointLink(callee, name) : link(["services", callee], range)}>
+            <a href={part.is_endpoint && name ? serviceLink(callee, name) : serviceLink(callee)}>
               {(callee_title ?? callee).replaceAll("`", "")}
             </a>
           </>

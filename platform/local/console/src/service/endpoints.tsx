@@ -1,8 +1,8 @@
 // The endpoints of a service by their time and by what got slower, and the statements of a store.
 import type { JSX } from "preact";
 import { exact, ms, percent } from "../data/format.ts";
-import { link, place } from "../data/router.ts";
-import { failed, REQUESTS, Table } from "./table.tsx";
+import { link } from "../data/router.ts";
+import { failed, REQUESTS, serviceLink, Table } from "./table.tsx";
 import type { EndpointRow, Neighbours, ServicePage } from "./types.ts";
 
 const byTime = (one: { time_ms: number }, other: { time_ms: number }): number => other.time_ms - one.time_ms;
@@ -12,17 +12,8 @@ function describeCut(shown: number, all: number): string | false {
   return shown < all && `The ${exact(shown)} of ${exact(all)} with the most time or errors`;
 }
 
-/** The page of an endpoint, with the time range and environment of this page. */
-export function endpointLink(service: string, endpoint: string): string {
-  return link(["services", service, endpoint], {
-    ...Object.fromEntries(place.value.query),
-    version: null,
-    baseline: null,
-  });
-}
-
 export function Endpoints({ page }: { page: ServicePage }): JSX.Element {
-  const name = (row: EndpointRow): JSX.Element => <a href={endpointLink(page.service, row.resource)}>{row.resource}</a>;
+  const name = (row: EndpointRow): JSX.Element => <a href={serviceLink(page.service, row.resource)}>{row.resource}</a>;
   const slower = page.endpoints.filter((row) => row.slower).toSorted((one, other) => riseOf(other) - riseOf(one));
   return (
     <>

@@ -24,17 +24,16 @@ export const CALLS: Columns<Edge> = {
   p95: (edge) => ms(edge.p95_ms),
 };
 
-/** A link to one end of an edge, with the time range and environment of this page. */
+/** The page of a service, a store or a service's endpoint, with the time range and environment of this page. */
+export function serviceLink(...names: string[]): string {
+  const query = { ...Object.fromEntries(place.value.query), service: null, version: null, baseline: null };
+  return link(["services", ...names], query);
+}
+
+/** A link to one end of an edge. */
 export function linkTo(end: "from" | "to"): (edge: Edge) => JSX.Element {
   return (edge) => (
-    <a
-      href={link(["services", edge[end]], {
-        ...Object.fromEntries(place.value.query),
-        service: null,
-        version: null,
-        baseline: null,
-      })}
-    >
+    <a href={serviceLink(edge[end])}>
       {edge[`${end}_kind`] === "service" ? (
         <ServiceName name={edge[end]} />
       ) : (

@@ -3,7 +3,6 @@
 # ruff: noqa: S608 - only constants are formatted into the queries
 
 from collections.abc import Sequence
-from contextlib import closing
 from statistics import median
 from typing import Any, NamedTuple
 
@@ -13,6 +12,7 @@ from sightline_investigation.spans.endpoints.analysis import EndpointQuestion, a
 from sightline_investigation.spans.endpoints.model import Endpoint
 from sightline_investigation.spans.endpoints.versions import choose_baseline, choose_current
 from sightline_local.reads.calls import IN_RANGE
+from sightline_local.reads.investigation import open_input
 from sightline_local.store import Store
 
 WORST_FIRST = (
@@ -20,7 +20,7 @@ WORST_FIRST = (
 )
 """An SQL order whose beginning has both the rows with the most `time_ms`, and those with the most `errors`."""
 _MAX_ENDPOINTS = 1000
-_COMPARED = 50
+_MAX_COMPARED = 50
 """So many requests at each end of a version's time are read."""
 _MIN_COMPARED = 5
 _MIN_FACTOR = 1.25
@@ -37,7 +37,7 @@ SELECT count(*) OVER (), * FROM (
 """
 _ENDS = f"""
 SELECT resource, nullif(version, ''), count(*), min(start_ns), max(start_ns),
-    min_by(duration_ns, start_ns, {_COMPARED}), max_by(duration_ns, start_ns, {_COMPARED})
+    min_by(duration_ns, start_ns, {_MAX_COMPARED}), max_by(duration_ns, start_ns, {_MAX_COMPARED})
 {REQUESTS} AND resource IN (SELECT unnest($5::VARCHAR[])) GROUP BY ALL
 """
 
@@ -79,10 +79,7 @@ def list_endpoints(store: Store, service: str, bounds: tuple[int, int, str | Non
 
 def find_endpoint(store: Store, question: EndpointQuestion) -> Endpoint | None:
     """Return the result of `analyse_endpoint` for the stored spans."""
-    with closing(store.cursor()) as cursor:
-        cursor.execute("CREATE TEMP VIEW input_spans AS SELECT *, false AS reference FROM spans")
-        # The analysis takes several queries, which must all see the same data while the intake writes.
-        cursor.begin()
+    with open_input(store) as cursor:
         return analyse_endpoint(cursor, question)
 
 

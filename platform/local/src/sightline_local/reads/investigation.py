@@ -43,12 +43,19 @@ FROM gauges JOIN (
 
 
 @contextmanager
-def read_stored(store: Store, question: Question) -> Iterator[Past]:
-    """Yield the stored telemetry with its episodes, for `analysis.compare`."""
+def open_input(store: Store) -> Iterator[Any]:
+    """Yield a cursor on which the stored telemetry has the tables of the analysis."""
     with closing(store.cursor()) as cursor:
         cursor.execute(_VIEWS)
         # The analysis takes many queries, which must all see the same data while the intake writes.
         cursor.begin()
+        yield cursor
+
+
+@contextmanager
+def read_stored(store: Store, question: Question) -> Iterator[Past]:
+    """Yield the stored telemetry with its episodes, for `analysis.compare`."""
+    with open_input(store) as cursor:
         yield read_past(cursor, question)
 
 

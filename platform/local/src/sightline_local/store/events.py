@@ -52,7 +52,11 @@ class StoreEvents:
             value = attribute_of(measure, event) if measure else 1.0
             if value is None:
                 continue
-            lacking = {key: self._missing for key in by if attribute_of(key, event) is None}
-            for group in groups_of(event | lacking if lacking else event, by):
+            for group in groups_of(self._fill_missing(event, by), by):
                 values[group].append((value, 1))
         return values
+
+    def _fill_missing(self, event: dict[str, Any], by: Sequence[str]) -> dict[str, Any]:
+        if self._missing is None:
+            return event
+        return event | {key: self._missing for key in by if attribute_of(key, event) is None}

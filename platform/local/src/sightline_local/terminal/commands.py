@@ -82,9 +82,9 @@ def trace(trace_id: str, url: str, data: Path | None, *, as_json: bool) -> int:
 @click.argument("service")
 @click.argument("words", nargs=-1, metavar="[ENDPOINT]")
 @click.option("--since", type=DurationOption(1), default="1h", show_default=True, help="Length of the time range.")
-@click.option("--env", metavar="NAME", help="Only this environment.")
-@click.option("--version", metavar="NAME", help="Version to analyse. Default: the newest that still runs.")
-@click.option("--baseline", metavar="NAME", help="Version to compare it with. Default: the one before it.")
+@click.option("--env", metavar="NAME", help="Environment to analyse. Default: all.")
+@click.option("--version", metavar="NAME", help="Version to analyse. Default: the newest running version.")
+@click.option("--baseline", metavar="NAME", help="Version to compare with. Default: the previous version.")
 @_add_common_options
 def endpoint(
     service: str, words: tuple[str, ...], since: float, url: str, data: Path | None, *, as_json: bool, **filters: Any

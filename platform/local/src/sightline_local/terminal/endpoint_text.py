@@ -32,7 +32,7 @@ def format_endpoint(analysis: Record) -> list[str]:
     version = analysis["version"]
     lines = [*map(visible, analysis["summary"]), "", visible(_describe_requests(analysis)), *_format_parts(analysis)]
     if analysis["release"]:
-        names = [each["name"] or "no version" for each in (analysis["baseline"], version)]
+        names = [compared["name"] or "no version" for compared in (analysis["baseline"], version)]
         lines += _format_contrast(analysis["release"], *names)
     if analysis["slowest"]:
         lines += _format_contrast(analysis["slowest"], "usual", "slowest")

@@ -34,7 +34,7 @@ _MAX_ERROR_LENGTH = 500
     "checks",
     type=click.Choice(["coverage", "cardinality", "n-plus-one"]),
     multiple=True,
-    help="Fail if a monitor or SLO got no data, a metric has too many series, or a request has an N+1. Repeatable.",
+    help="Fail on monitors or SLOs without data, metrics with too many series, or N+1 queries. Repeatable.",
 )
 @click.option("--env", metavar="NAME", help="Environment whose monitors are checked. Default: the only one, or prod.")
 @click.option("--set-env", is_flag=True, help="Also set DD_ENV to that environment, and each signal's OTLP endpoint.")

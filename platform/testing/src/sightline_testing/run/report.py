@@ -27,7 +27,7 @@ _NO_TRACER = (
 class Report:
     """`coverage` is a text if it was not measured, and then says why. `notes` are lines on the telemetry as a whole.
 
-    `has_telemetry` is about spans and metrics. `last_error` is the line of the command's output that says why it ended.
+    `last_error` is the line of the command's output that says why it ended.
     """
 
     spans: int
@@ -37,9 +37,13 @@ class Report:
     cardinality: Cardinality
     repeated: RepeatedQueries
     notes: Sequence[str]
-    has_telemetry: bool
     has_lost_metrics: bool = False
     last_error: str | None = None
+
+    @property
+    def has_telemetry(self) -> bool:
+        """Whether any span or custom metric has arrived."""
+        return bool(self.spans or self.cardinality.metrics)
 
     def explain_failure(self, check: str) -> str:
         """Say why the check `coverage`, `cardinality` or `n-plus-one` fails; empty if it passes."""
@@ -81,19 +85,18 @@ def build_report(run: Run, project: TestedProject | str, warnings: Sequence[str]
     ((logs,),) = store.rows("SELECT count(*) FROM logs")
     series = store.list_series()
     notes = [f"warning: {warning}" for warning in dict.fromkeys(warnings) if warning]
-    has_telemetry = bool(spans or series)
-    if not has_telemetry:
+    if not spans and not series:
         notes.append(f"warning: {_NO_TRACER}")
     if isinstance(project, str):
         cardinality = measure_cardinality(series, CardinalitySpec(), ())
         repeated = find_repeated_queries(store, NPlusOneSpec())
-        return Report(spans, logs, services, project, cardinality, repeated, notes, has_telemetry)
+        return Report(spans, logs, services, project, cardinality, repeated, notes)
     coverage = _measure_coverage(run, project)
     with_percentiles = project.list_metrics_with_percentiles() if series and not isinstance(coverage, str) else set()
     cardinality = measure_cardinality(series, project.limits, with_percentiles)
     repeated = find_repeated_queries(store, project.n_plus_one)
     notes += _describe_envs(run)
-    return Report(spans, logs, services, coverage, cardinality, repeated, notes, has_telemetry)
+    return Report(spans, logs, services, coverage, cardinality, repeated, notes)
 
 
 def describe_error(error: SightlineError) -> str:

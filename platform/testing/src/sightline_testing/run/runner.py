@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 _MAX_TEMPORARY_BYTES = 70
 """The path of a Unix socket can have about 100."""
-_LAST_LINES = 40
+_MAX_SEARCHED_LINES = 40
 _ERROR = re.compile(r"(E +|Exception in thread .* )?([\w.]*(Error|Exception)( \[\w+\])?|panic|fatal error):")
 
 
@@ -116,7 +116,7 @@ def _run_with_logs(
     """Return the exit code, a warning if the output could not be stored, and its last error."""
     service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
     warnings: list[str] = []
-    last_lines: deque[str] = deque(maxlen=_LAST_LINES)
+    last_lines: deque[str] = deque(maxlen=_MAX_SEARCHED_LINES)
 
     def take_lines(lines: list[str]) -> None:
         last_lines.extend(lines)

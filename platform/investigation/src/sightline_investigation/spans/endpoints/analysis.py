@@ -10,11 +10,12 @@ from sightline_core.quantities import join_names
 from sightline_investigation.model import Bottleneck
 from sightline_investigation.spans.calls import IS_REQUEST
 from sightline_investigation.spans.duckdb_tables import MS, Database, open_scratch
-from sightline_investigation.spans.endpoints.model import Endpoint, Version
+from sightline_investigation.spans.endpoints.model import Endpoint, PartTime, Repeat, Version
 from sightline_investigation.spans.endpoints.part_spans import assign_parts, read_parts
 from sightline_investigation.spans.endpoints.repeats import MIN_REPEATS, find_repeats
 from sightline_investigation.spans.endpoints.requests import (
     DividedRequest,
+    choose_median,
     contrast,
     divide_requests,
     find_quantile,
@@ -110,7 +111,7 @@ def analyse_endpoint(connection: Any, question: EndpointQuestion) -> Endpoint | 
         baseline = choose_baseline(versions, version)
     with open_scratch(_MEMORY) as scratch:
         sample = Database(scratch, {"version": version.name or ""})
-        _load_requests(source, sample, [each for each in (version, baseline) if each])
+        _load_requests(source, sample, [version, baseline] if baseline else [version])
         parts = read_parts(sample)
         requests = divide_requests(sample, parts)
         repeats = find_repeats(
@@ -122,10 +123,13 @@ def analyse_endpoint(connection: Any, question: EndpointQuestion) -> Endpoint | 
         return None
     usual, slow = _split_slowest(current)
     named = list_named_spans([current, earlier, slow])
-    by_part = {repeat.part: repeat for repeat in repeats}
-    measured = tuple(replace(row, repeat=by_part.get(row.part)) for row in measure_parts(current, named))
-    release = contrast(earlier, current, named) if earlier else None
-    slowest = contrast(usual, slow, named) if slow else None
+    measured = _add_repeats(measure_parts(current, named), repeats)
+    release = None
+    if earlier:
+        release = contrast(measure_parts(earlier, named), measured, choose_median(current))
+    slowest = None
+    if slow:
+        slowest = contrast(measure_parts(usual, named), measure_parts(slow, named), choose_median(slow))
     summary = tuple(summarize(measured, (baseline, version), release, slowest))
     return Endpoint(
         question.service,
@@ -147,10 +151,14 @@ def find_bottleneck(sample: Database, slow_spans: Sequence[int]) -> Bottleneck:
     assign_parts(sample, _SPANS_OF.format(_IN_WINDOW), service=service, operation=operation)
     parts = read_parts(sample)
     requests = divide_requests(sample, parts)
-    by_part = {repeat.part: repeat for repeat in find_repeats(sample, parts, MIN_REPEATS)}
     measured = measure_parts(requests, list_named_spans([requests]))
-    largest = replace(measured[0], repeat=by_part.get(measured[0].part))
+    largest, *_ = _add_repeats(measured, find_repeats(sample, parts, MIN_REPEATS))
     return Bottleneck(service, endpoint, describe_largest(largest))
+
+
+def _add_repeats(measured: Sequence[PartTime], repeats: Sequence[Repeat]) -> tuple[PartTime, ...]:
+    by_part = {repeat.part: repeat for repeat in repeats}
+    return tuple(replace(row, repeat=by_part.get(row.part)) for row in measured)
 
 
 def _find_version(versions: Sequence[Version], name: str | None) -> Version | None:

@@ -44,7 +44,7 @@ class Repeat:
 
     Attributes:
         times: the highest number in one request, which is that of the `example`.
-        usual_times: the median number in the `requests` that repeat it.
+        requests: the number of those that repeat it.
         origins: the templates or spans in which it arises, the most frequent first; not the request's own span.
     """
 
@@ -52,7 +52,6 @@ class Repeat:
     endpoint: str
     part: Part
     times: int
-    usual_times: int
     requests: int
     origins: tuple[str, ...]
     example: Example

@@ -19,7 +19,7 @@ origins AS (
     SELECT service, label, part, list(origin ORDER BY calls DESC, origin)[:{_MAX_ORIGINS}] AS origins FROM (
         SELECT service, label, part, origin, count(*) AS calls FROM placed JOIN part_spans USING (request, part)
         WHERE is_call AND origin IS NOT NULL GROUP BY ALL) GROUP BY ALL)
-SELECT service, label, part, max(times), quantile_disc(times, 0.5), count(*), coalesce(any_value(origins), []),
+SELECT service, label, part, max(times), count(*), coalesce(any_value(origins), []),
     max_by(example, (times, request))
 FROM placed LEFT JOIN origins USING (service, label, part) GROUP BY ALL ORDER BY 4 DESC, 1, 2, 3
 """
@@ -31,6 +31,6 @@ def find_repeats(
     """Return what some of the `requests`, a query for their IDs, make at least `minimum` times; the most first."""
     rows = sample.rows(_REPEATS.replace("{requests}", requests), minimum=minimum)
     return [
-        Repeat(service, endpoint, parts[part], times, usual, count, tuple(origins), format_example(*example))
-        for service, endpoint, part, times, usual, count, origins, example in rows
+        Repeat(service, endpoint, parts[part], times, count, tuple(origins), format_example(*example))
+        for service, endpoint, part, times, count, origins, example in rows
     ]

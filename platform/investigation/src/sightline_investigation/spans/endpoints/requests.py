@@ -141,9 +141,10 @@ def find_quantile(weighted: Sequence[tuple[float, float]], quantile: float) -> f
     return float(np.quantile(values, quantile, weights=weights, method="inverted_cdf"))
 
 
-def contrast(before: Sequence[DividedRequest], after: Sequence[DividedRequest], named: Collection[Part]) -> Contrast:
-    """Compare two groups of requests. The example is the median of the second."""
-    old, new = ({row.part: row for row in measure_parts(group, named)} for group in (before, after))
+def contrast(before: Sequence[PartTime], after: Sequence[PartTime], example: Example) -> Contrast:
+    """Compare the parts of two groups of requests. The example is of the second."""
+    old = {row.part: row for row in before}
+    new = {row.part: row for row in after}
     differences = []
     for part in new | old:
         old_ms, old_calls = _read_figures(part, old)
@@ -152,7 +153,7 @@ def contrast(before: Sequence[DividedRequest], after: Sequence[DividedRequest], 
     differences.sort(key=lambda row: row.after_ms - row.before_ms, reverse=True)
     before_ms = sum(row.mean_ms for row in old.values())
     after_ms = sum(row.mean_ms for row in new.values())
-    return Contrast(before_ms, after_ms, tuple(differences), _choose_median(after))
+    return Contrast(before_ms, after_ms, tuple(differences), example)
 
 
 def _read_figures(part: Part, measured: Mapping[Part, PartTime]) -> tuple[float, float | None]:
@@ -161,6 +162,7 @@ def _read_figures(part: Part, measured: Mapping[Part, PartTime]) -> tuple[float,
     return 0, None if part.kind == "own" else 0
 
 
-def _choose_median(requests: Sequence[DividedRequest]) -> Example:
+def choose_median(requests: Sequence[DividedRequest]) -> Example:
+    """Return the request with the median duration."""
     median_ms = find_quantile([(request.ms, request.weight) for request in requests], 0.5)
     return format_example(*next(request.span for request in requests if request.ms == median_ms))

@@ -12,7 +12,7 @@ from sightline_investigation.spans.sample import MAX_DEPTH, copy_traces, leave_o
 
 _MEMORY = "1GB"
 _ALWAYS = {"env": "", "since": 0, "start": 0, "end": 2**62}
-_OTHER_TRACES = 200
+_MAX_OTHER_TRACES = 200
 """Of the traces with too few calls to repeat one, these show whether requests have spans of SQL at all."""
 _IS_HANDLER = "(kind IN ('server', 'consumer') OR entry AND type IN ('web', 'worker'))"
 _INPUT = f"""
@@ -25,7 +25,7 @@ WITH traces AS (
     SELECT trace_lo, count_if({IS_OUTGOING}) AS calls, bool_or(type = 'sql') AS has_sql FROM input_spans
     GROUP BY ALL HAVING bool_or(is_handler))
 SELECT trace_lo, 1 AS weight FROM traces WHERE calls >= $minimum
-UNION (SELECT trace_lo, 1 FROM traces WHERE has_sql ORDER BY calls DESC, trace_lo LIMIT {_OTHER_TRACES})
+UNION (SELECT trace_lo, 1 FROM traces WHERE has_sql ORDER BY calls DESC, trace_lo LIMIT {_MAX_OTHER_TRACES})
 """
 _HANDLERS = "SELECT trace_lo, span_id FROM input_spans SEMI JOIN chosen USING (trace_lo) WHERE is_handler"
 _NEAREST_HANDLER = f"""
