@@ -143,6 +143,8 @@ def compile_specs(sources: Mapping[str, str], options: Options | None = None) ->
 def _place(slo: Slo, options: Options) -> Slo:
     """Return an SLO with what tells it from its copies in other environments, as it holds today."""
     slo = suppressions.drop_expired_for_push(slo, options.today)
+    if options.declared and options.declared.jaeger:
+        slo = replace(slo, has_jaeger=True)
     environment = options.environment or options.variables.get("env") or slo.labels.get("env")
     environment = environment or slo.labels.get("environment", "")
     if not (environment or options.name_suffix):

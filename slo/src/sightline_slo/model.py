@@ -348,6 +348,7 @@ class Slo:
         metricsql: whether its queries for Prometheus are VictoriaMetrics' MetricsQL, which is passed on unchecked.
         kpis: the business KPIs that suffer when it burns, as values of the tag `sightline_kpi`.
         foreign_events: why it may count the events of another environment.
+        has_jaeger: whether its project names a Jaeger, so that its pages can be investigated.
         can_suppress: whether the format of its spec has `suppress:`.
     """
 
@@ -391,6 +392,7 @@ class Slo:
     metricsql: bool = False
     kpis: tuple[str, ...] = ()
     foreign_events: Finding | None = field(default=None, compare=False)
+    has_jaeger: bool = False
     can_suppress: bool = field(default=False, compare=False)
 
     @property

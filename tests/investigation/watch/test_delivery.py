@@ -185,7 +185,7 @@ def test_a_slow_chat_holds_up_neither_others_nor_polls_and_its_answer_is_awaited
     watcher = SimpleNamespace(
         update=lambda now: polls.append(now) or [],
         tracker=SimpleNamespace(state=state),
-        monitors=SimpleNamespace(unlisted={}),
+        monitors=SimpleNamespace(problem=None),
     )
     folder = StateFolder(tmp_path, lambda _: None)
     with SlowChat() as slow, MockServer(lambda _: Response()) as healthy:

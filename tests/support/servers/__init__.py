@@ -14,6 +14,7 @@
 | `kyverno`, `tuf_mirror` | Kyverno beside an API server, and the TUF repository from which it reads its trusted root |
 | `prometheus`, `exporter` | Prometheus 2 or 3 with rules and a history; counters for it to scrape |
 | `alertmanager` | an Alertmanager, and a webhook that records its notifications |
+| `jaeger` | Jaeger with its memory store |
 | `commands` | helm and kubectl, with a home of their own |
 
 A server that does not come up raises a `SightlineError` with the end of its log; where its program is not on this

@@ -29,6 +29,10 @@ class SightlineError(Exception):
         self.why = why
         self.help = help
 
+    def describe(self) -> str:
+        """Return what failed and why, for a sentence."""
+        return ": ".join(filter(None, (self.message, self.why)))
+
     def diagnostic(self) -> Diagnostic:
         """Return the error as a finding, for the JSON envelope: `label` is where, `note` is why."""
         url = page(ENVIRONMENT)

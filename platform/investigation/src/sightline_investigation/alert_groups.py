@@ -140,3 +140,8 @@ def explain_alerts(alerts: Sequence[Alert], env: str, onset: int | None, analysi
         report = analysis.write_report(ask_about(list(positions), env))
         groups.append(Group(tuple(positions.values()), replace(report, verdict="unknown", causes=(), affected=())))
     return groups
+
+
+def place_groups(groups: Iterable[Group], some: Sequence[Alert], alerts: Sequence[Alert]) -> list[Group]:
+    """Return the groups of some alerts with their positions among all."""
+    return [replace(group, positions=tuple(alerts.index(some[at]) for at in group.positions)) for group in groups]

@@ -2,6 +2,7 @@
 
 import os
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -24,7 +25,7 @@ from sightline_investigation.sources.choice import choose_server
 __all__ = ["main", "parse_time"]
 
 _FILES = click.Path(exists=True, path_type=Path)
-_SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at"}
+_SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at", "jaeger": "Jaeger at"}
 
 _STATE = Path(".run/watch")
 
@@ -39,6 +40,7 @@ _STATE = Path(".run/watch")
 @click.option("--to", "end", metavar="TIME", help="End. Default: now, or the end of the files.")
 @click.option("--files", type=_FILES, metavar="DIR", help="Read OTLP JSON files, also compressed.")
 @click.option("--baseline-files", type=_FILES, metavar="DIR", help="Add these healthy files to the baseline.")
+@click.option("--jaeger", metavar="URL", help="Read the traces of this Jaeger. Default: that of sightline.yaml.")
 @click.option("--source", type=click.Choice(["local", "datadog"]),
               help="Default: datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
 @click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),
@@ -54,7 +56,7 @@ _STATE = Path(".run/watch")
 @click.option("--state", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
               help=f"Keep the open incidents in this folder. Default: {_STATE}.")  # fmt: skip
 @click.option("--interval", "interval_s", type=DurationOption(1, "day"),
-              help="Time between polls. Default: 30s, and 5s for the local backend.")  # fmt: skip
+              help="Time between polls. Default: 30s; 15s for Alertmanager, 5s for the local backend.")  # fmt: skip
 @click.option("--listen", metavar="HOST:PORT", help="Serve the health checks /healthz and /livez.")
 def main(
     *,
@@ -69,6 +71,7 @@ def main(
     source: str | None,
     form: str | None,
     as_json: bool,
+    jaeger: str | None = None,
     watch: bool = False,
     tags: tuple[str, ...] = (),
     urls: tuple[str, ...] = (),
@@ -99,6 +102,7 @@ def main(
         ),
         ("" in {slo, service}, "the name after --slo or --service is empty"),
         (files and (monitor or slo or source), "--files cannot be used with --monitor, --slo or --source"),
+        (jaeger and (files or monitor or source), "--jaeger cannot be used with --files, --monitor or --source"),
         (baseline_files and not files, "--baseline-files needs --files"),
         (files and baseline_files and files.samefile(baseline_files), "--baseline-files must differ from --files"),
         (start_ms and end_ms and start_ms >= end_ms, "--from must be before --to"),
@@ -131,11 +135,17 @@ def main(
     # Without its project, a watcher would report the alerts of other teams.
     project = find_project() if watch and not tags else find_valid_project(console.warn)
     choice, tag = choose_tag(project, env)
+    reads_jaeger = bool(jaeger) or (not (files or monitor or source) and _prefers_jaeger(choice, watch=watch))
     if watch:
         from sightline_investigation.watch import command
+        from sightline_investigation.watch.monitors import Selection
 
         options = command.WatchOptions(urls, event, state or _STATE, interval_s, listen)
-        selection = command.select_monitors(tags, choice, tag if env else "")
+        selection: command.PageSelection | Selection
+        if reads_jaeger:
+            selection = command.select_pages(tags, choice, jaeger)
+        else:
+            selection = command.select_monitors(tags, choice, tag if env else "")
         command.watch(options, source, selection, os.environ, console, as_json=as_json or form == "json")
         return ExitCode.OK
     # An alert has its own environment, and so have files.
@@ -146,20 +156,45 @@ def main(
         from sightline_investigation.sources.files import investigate
 
         source, place, report = "files", str(files), investigate(question, files, baseline_files)
+    elif reads_jaeger:
+        source, place, report = _ask_jaeger(jaeger, question, slo, now_ms, choice)
     else:
         source, place, report = _ask_server(source, question, monitor, slo or "", now_ms, choice=choice)
     used = choice if env else choose_tag(project, report.env)[0]
+    _print_report(console, report, source, place, used, form="json" if as_json else form)
+    return ExitCode.OK if report.causes else ExitCode.NOTHING
+
+
+def _print_report(console: Console, report: Report, source: str, place: str, used: Choice, *, form: str | None) -> None:
     name = used.name if report.env else None
     named = f"{_SOURCES[source]} {place}"
     if name and name != report.env:
         named += used.describe()
-    if as_json or form == "json":
+    if form == "json":
         console.out(
             dumps(envelope({"source": source, "location": place, "environment": name, **to_fields(report)})), end=""
         )
     else:
         console.out_lines(format_markdown(report, named) if form == "markdown" else format_text(report, named, console))
-    return ExitCode.OK if report.causes else ExitCode.NOTHING
+
+
+def _prefers_jaeger(choice: Choice, *, watch: bool) -> bool:
+    """Whether the project names a Jaeger, or has nothing that a watcher of Datadog could follow."""
+    if any(env.alertmanagers if watch else env.jaeger for env in choice.environments):
+        return True
+    parts = [part for env in choice.environments for part in env.parts]
+    return watch and bool(parts) and all(part.is_for_prometheus for part in parts)
+
+
+def _ask_jaeger(
+    url: str | None, question: Question, slo: str | None, now_ms: int, choice: Choice
+) -> tuple[str, str, Report]:
+    from sightline_investigation.sources.jaeger.questions import answer
+    from sightline_investigation.sources.stack import open_stack
+
+    stack = open_stack(choice.project, choice.require_one(), url)
+    report = answer(stack, replace(question, env=stack.env or question.env), slo, now_ms)
+    return "jaeger", stack.jaeger.address, report
 
 
 def _ask_server(

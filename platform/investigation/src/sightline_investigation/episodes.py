@@ -1,6 +1,6 @@
 """Joins the degradations that began together into episodes, for spans and for metrics."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from sightline_investigation.degradations import MIN_PAUSE_MS, Activity, Grid, find_degradations
@@ -15,10 +15,15 @@ _MIN_REMAINDER_MS = 30_000
 
 def find_episodes(routes: Sequence[Activity], grid: Grid) -> tuple[Episode, ...]:
     """Return the episodes by their start. They overlap if a fault began during another."""
+    return join_degradations(find_degradations(routes, grid), grid)
+
+
+def join_degradations(degradations: Iterable[Degradation], grid: Grid) -> tuple[Episode, ...]:
+    """Like `find_episodes`, for degradations that are known."""
     tolerance = max(MIN_PAUSE_MS, grid.step)
     groups: list[list[Degradation]] = []
     # Those with a vague start come last, and join the nearest episode that fits.
-    ordered = sorted(find_degradations(routes, grid), key=lambda row: (row.start - row.earliest > tolerance, row.start))
+    ordered = sorted(degradations, key=lambda row: (row.start - row.earliest > tolerance, row.start))
     for degradation in ordered:
         if fitting := [group for group in groups if _began_with(degradation, group, tolerance)]:
             max(fitting, key=lambda group: group[0].start).append(degradation)

@@ -40,7 +40,7 @@ class Periods:
     @property
     def healthy(self) -> list[Window]:
         """The parts of the baseline."""
-        return _subtract(Window(self.since, self.window.start), self.left_out)
+        return subtract(Window(self.since, self.window.start), self.left_out)
 
     @property
     def ended_at(self) -> int | None:
@@ -148,10 +148,10 @@ class History:
         alerting = [Window(at, start) for at in alerts if not any(row.start <= at + self.step for row in past)]
         before = Window(min(self.data.start, start), start)
         for parts in ([*self._pad(past), *alerting], self._pad(past)):
-            healthy = _subtract(before, parts)
+            healthy = subtract(before, parts)
             if sum(part.end - part.start for part in healthy) >= _MIN_BASELINE_MS:
-                return _subtract(before, healthy)
-        return _subtract(before, _subtract(before, self._pad(own)))
+                return subtract(before, healthy)
+        return subtract(before, subtract(before, self._pad(own)))
 
     def _pad(self, episodes: Iterable[Episode]) -> list[Window]:
         return [Window(episode.start - self.step, episode.end + self.step) for episode in episodes]
@@ -161,7 +161,8 @@ def _list_kinds(episode: Episode, services: Sequence[str]) -> set[DegradationKin
     return {row.kind for row in episode.degradations if row.service in services or not services}
 
 
-def _subtract(whole: Window, parts: Iterable[Window]) -> list[Window]:
+def subtract(whole: Window, parts: Iterable[Window]) -> list[Window]:
+    """Return what is left of a time range without some parts."""
     rest = []
     reached = whole.start
     for part in sorted([*parts, Window(whole.end, whole.end)], key=lambda part: part.start):

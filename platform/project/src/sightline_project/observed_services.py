@@ -55,7 +55,7 @@ def observe(services: Sequence[str], env: str | None) -> list[Observation]:
     except NoAnswerError as error:
         reason = f"{error.where} does not answer"
     except SightlineError as error:
-        reason = ": ".join(filter(None, (error.message, error.why)))
+        reason = error.describe()
     return [_guess(reason)] * len(services)
 
 

@@ -62,8 +62,13 @@ def name_project() -> str:
     return to_name(f"{Path(repository).name}/{query_git(here, 'rev-parse', '--show-prefix')}") or "service"
 
 
-def render_project(name: str, environments: Sequence[str], slos: str, dashboards: str, prometheus: str = "") -> str:
-    """Return a project file; `environments` are values of the tag `env`. With a URL, it is for that Prometheus."""
+def render_project(
+    name: str, environments: Sequence[str], slos: str, dashboards: str, prometheus: str = "", *, servers: str = ""
+) -> str:
+    """Return a project file; `environments` are values of the tag `env`.
+
+    With a URL, it is for that Prometheus, and has the text of its other `servers`.
+    """
     lines = [
         f"  {format_string(env)}: {{}}"
         if re.fullmatch(NAME, env)
@@ -71,7 +76,15 @@ def render_project(name: str, environments: Sequence[str], slos: str, dashboards
         for env in environments
     ]
     quoted = _quote(name=name, slos=slos, dashboards=dashboards, source=f"{name}/dashboards", url=prometheus)
-    return _render("prometheus-project" if prometheus else "project", environments="\n".join(lines), **quoted)
+    template = "prometheus-project" if prometheus else "project"
+    return _render(template, environments="\n".join(lines), servers=servers, **quoted)
+
+
+def _render_servers(jaeger: str | None, alertmanagers: Sequence[str]) -> str:
+    lines = [f"jaeger:\n  url: {format_string(jaeger)}" if jaeger else "# jaeger: {url: http://localhost:16686}"]
+    lines.append("alertmanager:" if alertmanagers else "# alertmanager: {url: http://localhost:9093}")
+    lines += [f"  - url: {format_string(url)}" for url in alertmanagers]
+    return "\n".join(lines)
 
 
 def describe_service(
@@ -158,7 +171,13 @@ def _render(template: str, **values: str) -> str:
     return re.sub(r"<<(\w+)>>", lambda match: values[match[1]], text)
 
 
-def start_project(name: str, environments: Sequence[str], prometheus: str = "") -> Project:
+def start_project(
+    name: str,
+    environments: Sequence[str],
+    prometheus: str = "",
+    jaeger: str | None = None,
+    alertmanagers: Sequence[str] = (),
+) -> Project:
     """Return a project for the working directory. Folders that exist stay out of it: their files would be pushed.
 
     Raises:
@@ -166,7 +185,9 @@ def start_project(name: str, environments: Sequence[str], prometheus: str = "") 
     """
     prefix = "sightline/" if any(map(os.path.lexists, _FOLDERS)) else ""
     slos, dashboards = (prefix + folder for folder in _FOLDERS)
-    text = render_project(name, environments, slos, dashboards, prometheus)
+    text = render_project(
+        name, environments, slos, dashboards, prometheus, servers=_render_servers(jaeger, alertmanagers)
+    )
     project, findings = read_project(text, Path("sightline.yaml"))
     if project is None:
         fix = findings[0].help if prometheus else "choose another --name or --env"

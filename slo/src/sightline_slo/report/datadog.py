@@ -86,7 +86,7 @@ def read_reports(
 
 
 def _fail(error: SightlineError) -> MonthResult:
-    return MonthResult(Verdict.NOT_READ, notes=[": ".join(filter(None, (error.message, error.why)))])
+    return MonthResult(Verdict.NOT_READ, notes=[error.describe()])
 
 
 @dataclass(frozen=True, slots=True)

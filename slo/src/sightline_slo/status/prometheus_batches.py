@@ -8,7 +8,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_datadog.series import Data, Empty, Failed, Line, Result
 from sightline_datadog.transport_protocol import Answer
-from sightline_slo.status.prometheus_api import PrometheusApi, RefusalError
+from sightline_slo.status.prometheus_api import PrometheusApi
+from sightline_slo.status.server_connection import RefusalError
 
 Results = Mapping[Hashable, Result]
 
@@ -42,7 +43,7 @@ def ask[Key: Hashable](
                 splits += 1
                 waiting.extendleft((batch[len(batch) // 2 :], batch[: len(batch) // 2]))
                 continue
-            reason = ": ".join(filter(None, (error.message, error.why)))
+            reason = error.describe()
             failed = Failed(reason, Answer(status, None, {}, error.where), refused)
             while waiting and not refused:
                 batch += waiting.popleft()

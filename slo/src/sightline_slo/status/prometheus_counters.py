@@ -46,10 +46,15 @@ def find_counters(slo: RecordedSlo) -> Events | None:
     # Each copy of the rules sees the series of its own server. A total that falls back to 0 always seems to have data.
     if not isinstance(sli, Events) or len(slo.series[promql.OBJECTIVE]) > 1 or "vector(" in sli.total.text:
         return None
+    return to_counters(sli, slo.external_labels)
+
+
+def to_counters(sli: Events, external_labels: Group) -> Events | None:
+    """Return an SLI's queries as numbers of events; None if they are no sums of counters."""
     if {counts_per_second(query.text) for query in sli.queries} not in ({True}, {False}):
         return None
     # A central store also has the series of other servers, which their external labels tell apart.
-    matchers = [format_matcher(name, "=~", f"{escape_pattern(value)}|") for name, value in slo.external_labels]
+    matchers = [format_matcher(name, "=~", f"{escape_pattern(value)}|") for name, value in external_labels]
 
     def convert(query: Query) -> Query:
         return replace(query, text=count_events(query.text, matchers))

@@ -1,8 +1,9 @@
 """Check that a page would reach somebody.
 
 Names muted alerts, unknown handles and queries without data, and checks the site, keys, permissions, extras and
-programs. In Prometheus, checks that the rules are loaded, current and healthy. Lets Datadog validate one monitor of
-each kind, and tries the queries and requests that Sightline needs. Nothing is written. Exit code 1 if a check fails.
+programs. In Prometheus, checks that the rules are loaded, current and healthy; in Jaeger, that there are traces.
+Lets Datadog validate one monitor of each kind, and tries the queries and requests that Sightline needs.
+Nothing is written. Exit code 1 if a check fails.
 """
 
 import time

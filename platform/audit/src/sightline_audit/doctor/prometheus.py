@@ -10,8 +10,9 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of
 from sightline_project.compiler import CompiledEnvironment
 from sightline_slo.model import Slo
-from sightline_slo.status.prometheus_api import IN_PROJECT, NAME_SERVER, PrometheusApi, RefusalError
+from sightline_slo.status.prometheus_api import IN_PROJECT, NAME_SERVER, PrometheusApi
 from sightline_slo.status.prometheus_slos import list_recorded
+from sightline_slo.status.server_connection import RefusalError
 
 
 def check_prometheus(environments: Sequence[CompiledEnvironment], period: tuple[int, int]) -> Iterator[Verdict]:

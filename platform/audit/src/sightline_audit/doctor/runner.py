@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from sightline_audit.doctor.access import check_keys, check_log_monitors, check_reading, check_writing
 from sightline_audit.doctor.assumptions import check_assumptions
+from sightline_audit.doctor.causes import check_causes
 from sightline_audit.doctor.endpoints import check_endpoints
 from sightline_audit.doctor.event_intake import check_event_intake
 from sightline_audit.doctor.installation import check_installation, has_extra
@@ -78,6 +79,7 @@ def examine(
     datadog = project is None or _uses_datadog(project, environments)
     yield from check_installation(sorted({part.area for part in project.parts}) if project else (), pushes=datadog)
     yield from check_prometheus(environments, period)
+    yield from check_causes(environments, period)
     if datadog:
         yield from _check_target(
             owned, alerts if project else None, kinds=kinds, period=period, tell=tell, read_only=read_only

@@ -22,4 +22,4 @@ class Verdict:
     @classmethod
     def of(cls, subject: str, error: SightlineError) -> Verdict:
         """Return an error as a failure."""
-        return cls("failed", subject, ": ".join(filter(None, (error.message, error.why))), error.help, error.where)
+        return cls("failed", subject, error.describe(), error.help, error.where)

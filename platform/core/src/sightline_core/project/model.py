@@ -40,12 +40,13 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class PrometheusServer:
-    """The fields of `prometheus`, with the values of their variables."""
+    """The fields of `prometheus`, `jaeger` or `alertmanager`, with the values of their variables."""
 
     url: str
     headers: tuple[tuple[str, str], ...] = ()
     token_variable: str = ""
     user: str = ""
+    public_url: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +67,8 @@ class Environment:
     prometheus: PrometheusServer | None = None
     is_alone: bool = False
     prometheus_rule_labels: Mapping[str, str] = field(default_factory=dict)
+    jaeger: PrometheusServer | None = None
+    alertmanagers: tuple[PrometheusServer, ...] = ()
     others: tuple[Environment, ...] = field(default=(), compare=False, repr=False)
 
     @property

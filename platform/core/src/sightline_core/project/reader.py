@@ -20,6 +20,7 @@ from sightline_core.project.spec import (
     EnvironmentSpec,
     GateSpec,
     JourneysSpec,
+    LinkedServerSpec,
     PartSpec,
     PlatformSpec,
     ProjectSpec,
@@ -80,15 +81,20 @@ class _Reader:
         if name and "env" in root.vars:
             span, fix = self._spec.key_span(root, "vars", "env"), "move it to the `vars:` of an environment"
             self._spec.report(codes.INVALID, "each environment has its own `env`", span, help=fix)
+        prometheus = env.prometheus or root.prometheus
+        jaeger = env.jaeger or root.jaeger
+        replicas = self._list_entries(env, "alertmanager") or self._list_entries(root, "alertmanager")
         return Environment(
             name,
             variables,
             tuple(parts),
             tuple(gates),
             frozenset() if "env" in env.vars else values,
-            prometheus=self._read_prometheus(env.prometheus or root.prometheus, variables),
+            prometheus=self._read_server(prometheus, variables) if prometheus else None,
             is_alone=len(root.environments) < 2,
             prometheus_rule_labels=dict(self._read_rule_labels(variables)),
+            jaeger=self._read_server(jaeger, variables) if jaeger else None,
+            alertmanagers=tuple(self._read_server(replica, variables) for replica, _ in replicas),
         )
 
     def _read_rule_labels(self, variables: Mapping[str, str]) -> Iterator[tuple[str, str]]:
@@ -104,19 +110,26 @@ class _Reader:
                 self._spec.report(codes.INVALID, message, span, help=fix)
             yield key, value
 
-    def _read_prometheus(self, given: PrometheusSpec | None, variables: Mapping[str, str]) -> PrometheusServer | None:
-        if given is None:
-            return None
+    def _read_url(self, given: PrometheusSpec, name: str, variables: Mapping[str, str]) -> str:
         # Loaded here, because the HTTP client is slow to import, and few projects have a server.
-        from sightline_core.http_client.validation import explain_header, is_http_url
+        from sightline_core.http_client.validation import is_http_url
 
-        span = self._spec.span(given, "url")
-        url = self._fill(given.url, variables, span)
+        span = self._spec.span(given, name)
+        url = self._fill(getattr(given, name), variables, span)
         if not is_http_url(url) and not VARIABLE.search(url):
             self._spec.report(codes.INVALID, "invalid URL", span, help="use one such as http://localhost:9090")
         elif "@" in url.split("/")[2 if "//" in url else 0]:
             fix = "use `user` and `token_variable`, so that the file has no secret"
             self._spec.report(codes.INVALID, "the URL has a user or a password", span, help=fix)
+        return url
+
+    def _read_server(self, given: PrometheusSpec, variables: Mapping[str, str]) -> PrometheusServer:
+        from sightline_core.http_client.validation import explain_header
+
+        url = self._read_url(given, "url", variables)
+        public_url = None
+        if isinstance(given, LinkedServerSpec) and given.public_url:
+            public_url = self._read_url(given, "public_url", variables)
         headers = []
         for name, text in given.headers.items():
             span = self._spec.key_span(given, "headers", name)
@@ -128,7 +141,7 @@ class _Reader:
                 self._spec.report(codes.INVALID, "invalid header", span, help=why)
             headers.append((name, value))
         user = self._fill(given.user, variables, self._spec.span(given, "user"))
-        return PrometheusServer(url, tuple(headers), given.token_variable, user)
+        return PrometheusServer(url, tuple(headers), given.token_variable, user, public_url)
 
     def read_parts(self, parent: object, area: str) -> Iterator[Part]:
         for entry, span in self._list_entries(parent, area):

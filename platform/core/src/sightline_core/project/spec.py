@@ -35,16 +35,26 @@ Variables = Annotated[Mapping[str, Scalar], Doc("The values of ${name} in SLOs, 
 class PrometheusSpec:
     """Prometheus, or a server with its API, such as Mimir, Thanos or VictoriaMetrics."""
 
-    url: Annotated[str, Doc("The part before /api/v1, such as http://localhost:9090.")]
+    url: Annotated[str, Doc("The part before /api, such as http://localhost:9090.")]
     headers: Annotated[Mapping[str, Scalar], Doc("Sent with each request, such as a tenant's X-Scope-OrgID.")] = field(
         default_factory=dict
     )
     token_variable: Annotated[
         str,
         Pattern(r"[A-Za-z_][A-Za-z0-9_]*", help="use the name of an environment variable, without $"),
-        Doc("The environment variable with the token. Default: SIGHTLINE_PROMETHEUS_TOKEN, if it is set."),
+        Doc("The environment variable with the token. Default: SIGHTLINE_<SERVER>_TOKEN, if it is set."),
     ] = ""
     user: Annotated[Scalar, Doc("For basic authentication, with the token as the password.")] = Scalar("")
+
+
+@spec_class
+class LinkedServerSpec(PrometheusSpec):
+    """Jaeger's query service, or one replica of Alertmanager."""
+
+    public_url: Annotated[str, Doc("Its address for browsers, to which messages link. Default: `url`.")] = ""
+
+
+Replicas = LinkedServerSpec | tuple[LinkedServerSpec, ...]
 
 
 @spec_class
@@ -54,6 +64,8 @@ class EnvironmentSpec:
     project: Annotated[Name, Doc("The project name that owns its objects. Default: <name>-<environment>.")] = ""
     vars: Variables = field(default_factory=dict)
     prometheus: Annotated[PrometheusSpec | None, Doc("Its server. Default: the project's.")] = None
+    jaeger: Annotated[LinkedServerSpec | None, Doc("Its Jaeger. Default: the project's.")] = None
+    alertmanager: Annotated[Replicas, Doc("Its Alertmanager. Default: the project's.")] = ()
 
 
 @spec_class
@@ -181,6 +193,8 @@ class ProjectSpec:
         default_factory=dict
     )
     prometheus: Annotated[PrometheusSpec | None, Doc("The server of the SLOs with `backend: prometheus`.")] = None
+    jaeger: Annotated[LinkedServerSpec | None, Doc("The traces in which `investigate` finds causes.")] = None
+    alertmanager: Annotated[Replicas, Doc("The alerts that `investigate` explains. List each replica.")] = ()
     prometheus_rule_labels: Annotated[
         Mapping[str, Scalar],
         Doc("The labels of PrometheusRule objects, such as {release: monitoring}. Values may have variables."),

@@ -53,13 +53,18 @@ def find_first_span(source: Database, window: Window) -> tuple[int | None, bool]
     return first, bool(has_reference)
 
 
+def find_anchor(question: Question, end: int) -> int:
+    """Return the time that a question is about: its start, else that of its newest alert, else the end."""
+    alerts = [event.at for event in question.events if event.kind == "alert" and event.at <= end]
+    return question.start or max(max(alerts, default=end), end - MAX_ALERT_AGE)
+
+
 def read_history(source: Database, question: Question, end: int) -> History:
     """Return the episodes from two hours before the question's start or newest alert.
 
     A baseline that was given apart is known to be healthy, so there are none then.
     """
-    alerts = [event.at for event in question.events if event.kind == "alert" and event.at <= end]
-    anchor = question.start or max(max(alerts, default=end), end - MAX_ALERT_AGE)
+    anchor = find_anchor(question, end)
     first, has_reference = find_first_span(source, Window(anchor - 2 * BASELINE_MS, end))
     if first is None or has_reference:
         return History(Window(end, end), _MIN_STEP)

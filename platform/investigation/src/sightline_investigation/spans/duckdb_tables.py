@@ -3,6 +3,7 @@
 `reference` marks the rows of a baseline that was given apart, whatever their time is. Of a span, `parent_id` is 0 for a
 root, `kind` is OpenTelemetry's in lower case (`internal` if unknown), and `entry` is true if it is known to be the
 first of its service. `tags` and `attributes` are flat JSON objects that include those of the resource.
+A source that has only a sample says in `input_weights` for how many traces each stands; the default is one.
 """
 
 import os
@@ -37,6 +38,7 @@ CREATE TABLE input_logs (
 CREATE TABLE input_usage (
     at_ns BIGINT, service VARCHAR, instance VARCHAR, metric VARCHAR, value DOUBLE, env VARCHAR, reference BOOLEAN
 );
+CREATE TABLE input_weights (trace_lo UBIGINT, stands_for DOUBLE);
 """
 
 

@@ -82,11 +82,15 @@ class Totals(NamedTuple):
     refused: float = 0
 
 
+_WEIGHTED = "input_spans s LEFT JOIN input_weights USING (trace_lo)"
+_STANDS_FOR = "coalesce(stands_for, 1)"
 _CHOOSE = f"""
 CREATE OR REPLACE TEMP TABLE totals AS
 SELECT service, {select_window("start_ns")} AS during, count(*) AS spans, count_if(entry) AS requests,
-    count_if(entry AND error) AS errors, avg(duration_ns) FILTER (entry) / {MS} AS latency, count_if(error) AS failed
-FROM input_spans WHERE {select_period("start_ns")} GROUP BY ALL;
+    count_if(error) AS failed, coalesce(sum({_STANDS_FOR}) FILTER (entry), 0) AS all_requests,
+    coalesce(sum({_STANDS_FOR}) FILTER (entry AND error), 0) AS all_errors,
+    sum(duration_ns * {_STANDS_FOR}) FILTER (entry) / all_requests / {MS} AS latency
+FROM {_WEIGHTED} WHERE {select_period("start_ns")} GROUP BY ALL;
 
 CREATE OR REPLACE TEMP TABLE rates AS
 SELECT service, during, least(1, greatest(even, extra / if(requests > 0, requests, spans))) AS rate,
@@ -96,8 +100,8 @@ FROM (SELECT *, $max_spans / sum(spans) OVER period AS even,
     FROM totals WINDOW period AS (PARTITION BY during));
 
 CREATE OR REPLACE TEMP TABLE chosen AS
-SELECT trace_lo, 1 / max(if(error, error_rate, rate)) AS weight
-FROM input_spans s JOIN rates r ON r.service = s.service AND r.during = {select_window("start_ns")}
+SELECT trace_lo, max({_STANDS_FOR}) / max(if(error, error_rate, rate)) AS weight
+FROM {_WEIGHTED} JOIN rates r ON r.service = s.service AND r.during = {select_window("start_ns")}
 WHERE {select_period("start_ns")} AND {_DRAW} < if(error, error_rate, rate) GROUP BY ALL
 """
 # Only a source with ddtrace's spans has these two columns.
@@ -259,7 +263,9 @@ def load_sample(source: Database, sample: Database, *, live: bool = False) -> di
     corrections = complete_spans(sample)
     sample.rows(_REQUESTS)
     totals = {}
-    for service, during, spans, requests, errors, latency_ms, _ in source.rows("FROM totals"):
+    for service, during, spans, requests, errors, latency_ms in source.rows(
+        "SELECT service, during, spans, round(all_requests)::BIGINT, all_errors, latency FROM totals"
+    ):
         added, abandoned, refused = corrections.get((service, during), (0, 0, 0))
         failed, left, refused = (min(max(round(count), 0), requests) for count in (errors + added, abandoned, refused))
         totals[service, during] = Totals(spans, requests, failed, latency_ms, left, refused)

@@ -28,6 +28,8 @@ from sightline_datadog.ownership import tag_value
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
+from sightline_investigation.sources.prometheus.alertmanager import NAME_ALERTMANAGER
+from sightline_investigation.sources.stack import Stack, open_stack
 from sightline_investigation.watch.incidents import describe_error
 from sightline_investigation.watch.messages import format_body
 from sightline_investigation.watch.model import Message, State
@@ -35,10 +37,10 @@ from sightline_investigation.watch.monitors import Selection
 from sightline_investigation.watch.outbox import Sender
 from sightline_investigation.watch.receivers import Receiver, open_events, open_url
 from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder
-from sightline_investigation.watch.watcher import Watcher, connect
+from sightline_investigation.watch.watcher import Watcher, connect, follow_alertmanager
 
 NOTIFY_VARIABLE = "SIGHTLINE_NOTIFY_URL"
-_INTERVALS_S = {"datadog": 30.0, "local": 5.0}
+_INTERVALS_S = {"datadog": 30.0, "local": 5.0, "jaeger": 15.0}
 _TICK_S = 0.25  # how soon the wait between polls notices a stop, or the end of a receiver's pause
 _STALE_S = 300  # beyond the interval, without a successful poll
 _STUCK_S = 1800  # beyond the interval, without any poll: several analyses may each wait for their timeouts
@@ -53,6 +55,21 @@ class WatchOptions:
     state: Path
     interval_s: float | None
     listen: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class PageSelection:
+    """The alerts to watch in Alertmanager: the pages of some environments, or their alerts with all `tags`."""
+
+    stacks: Sequence[Stack]
+    tags: Sequence[str]
+
+    @property
+    def description(self) -> str:
+        """Which they are."""
+        if self.tags:
+            return f"the alerts with {', '.join(self.tags)}"
+        return f"the pages of {count_of(sum(len(stack.slos) for stack in self.stacks), 'SLO')}"
 
 
 @dataclass(slots=True)
@@ -93,11 +110,11 @@ class Loop:
             self._was_answered |= bool(watched)
             unmuted = [group for group in watched if not group.muted]
             self._warn_of_blind(unmuted)
-            self._report(_find_problem(unmuted or watched, self.watcher.monitors.unlisted))
+            self._report(self.watcher.monitors.problem or _find_problem(unmuted or watched))
             if not self._problem:
                 self._polled_at = now
         self.folder.save(STATE, state)
-        if SEARCHES in self.folder.unsaved:
+        if self.watcher.transport and SEARCHES in self.folder.unsaved:
             self.folder.save(SEARCHES, self.watcher.transport.searches)
         self.sender.deliver(state.outbox, self.clock(), is_stopped)
 
@@ -160,10 +177,8 @@ class Loop:
         self._problem = problem
 
 
-def _find_problem(groups: Sequence[GroupState], unlisted: Mapping[int, str]) -> str:
+def _find_problem(groups: Sequence[GroupState]) -> str:
     """Return why a quiet poll does not show that all is well; nothing if it does."""
-    if unlisted:
-        return f"Datadog's list of monitors is incomplete: it lacks {abridge(list(unlisted.values()))}"
     if not groups:
         return "no monitor is watched; push the project, or choose monitors with --tag"
     if all(group.is_blind for group in groups):
@@ -174,7 +189,7 @@ def _find_problem(groups: Sequence[GroupState], unlisted: Mapping[int, str]) -> 
 def watch(
     options: WatchOptions,
     source: str | None,
-    selection: Selection,
+    selection: Selection | PageSelection,
     environ: Mapping[str, str],
     console: Console,
     *,
@@ -185,29 +200,38 @@ def watch(
     Raises:
         SightlineError: an option, the keys or the state cannot be used.
     """
-    source, target = choose_server(source, environ)
+    if isinstance(selection, PageSelection):
+        kind = "jaeger"
+        host = selection.stacks[0].alertmanagers[0].address
+    else:
+        kind, target = choose_server(source, environ)
+        host = without_credentials(target.host)
     receivers = open_receivers(options.urls, source, environ, event=options.event)
     printer = partial(_print, console, as_json=as_json, is_only_receiver=not receivers)
     receivers.insert(0, Receiver("stdout", "stdout", printer))
     with ExitStack() as stack:
         stack.enter_context(lock_folder(options.state, [STATE, SEARCHES]))
         folder = StateFolder(options.state, console.warn)
-        state = _load_state(folder, without_credentials(target.host))
+        state = _load_state(folder, host)
         everyone = {receiver.id for receiver in receivers}
         if dropped := sum(queued.delivered >= everyone for queued in state.outbox):
             console.warn(f"dropped {dropped} of the messages, which waited for a receiver that is no longer given")
-        watcher = connect(environ, source=source, select=selection, state=state, warn=console.warn, note=console.note)
-        watcher.transport.searches = folder.load(SEARCHES, list[float])
-        watcher.transport.save = partial(folder.save, SEARCHES)
+        if isinstance(selection, PageSelection):
+            watcher = follow_alertmanager(selection.stacks, selection.tags, state, console.warn, console.note)
+        else:
+            watcher = connect(environ, source=kind, select=selection, state=state, warn=console.warn, note=console.note)
+        if watcher.transport:
+            watcher.transport.searches = folder.load(SEARCHES, list[float])
+            watcher.transport.save = partial(folder.save, SEARCHES)
         sender = Sender(receivers, partial(folder.save, STATE, state), console.warn)
-        loop = Loop(watcher, sender, folder, options.interval_s or _INTERVALS_S[source])
+        loop = Loop(watcher, sender, folder, options.interval_s or _INTERVALS_S[kind])
         if options.listen:
             url = stack.enter_context(serve(parse_address(options.listen), loop.answer_check))
             console.note(f"the health check is at {url}/healthz")
         stop = threading.Event()
         stack.enter_context(handle_signals((signal.SIGTERM, signal.SIGINT), lambda _: loop.interrupt(stop)))
         names = ", ".join(receiver.name for receiver in receivers)
-        console.note(f"watching {selection.description} at {state.host} (source {source}); messages go to {names}")
+        console.note(f"watching {selection.description} at {state.host} (source {kind}); messages go to {names}")
         if state.incidents:
             console.note(f"resuming {count_of(len(state.incidents), 'open incident')}")
         loop.run(stop)
@@ -249,6 +273,19 @@ def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
         return Selection(env=env)
     project_tags = tuple(f"sightline_project:{tag_value(owner)}" for owner in owners)
     return Selection(project_tags, description=f"the paging monitors of {', '.join(owners)}")
+
+
+def select_pages(tags: Sequence[str], choice: Choice, jaeger: str | None) -> PageSelection:
+    """Return the alerts of the chosen environments that have an Alertmanager.
+
+    Raises:
+        SightlineError: none has, or as in `open_stack`.
+    """
+    stacks = [open_stack(choice.project, env, jaeger) for env in choice.environments if env.alertmanagers]
+    if not stacks:
+        why = "the watcher follows the alerts of a project's Alertmanager"
+        raise SightlineError("no Alertmanager is named", why=why, help=NAME_ALERTMANAGER)
+    return PageSelection(stacks, tags)
 
 
 def _load_state(folder: StateFolder, host: str) -> State:

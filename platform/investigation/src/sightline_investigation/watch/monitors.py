@@ -12,6 +12,7 @@ from sightline_datadog.sync.listing import WITH_STATES, list_monitors, read_moni
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_datadog.transport_protocol import Transport
 from sightline_investigation.alert_groups import Alert
+from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.datadog.alerts import find_values, read_symptoms
 from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.model import Key
@@ -63,6 +64,13 @@ class MonitorReader:
     _watched: dict[int, str] = field(default_factory=dict)
     _all_parts: frozenset[str] = frozenset()
     _parts_read_at: int | None = None
+
+    @property
+    def problem(self) -> str | None:
+        """Why a quiet poll does not show that all is well."""
+        if not self.unlisted:
+            return None
+        return f"Datadog's list of monitors is incomplete: it lacks {abridge(list(self.unlisted.values()))}"
 
     def read_states(self) -> dict[Key, GroupState]:
         """Return the state of each watched group. A part of a composite that notifies nobody counts as muted."""

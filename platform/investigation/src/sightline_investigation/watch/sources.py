@@ -1,4 +1,4 @@
-"""Where the watcher gets causes: from Datadog's trace metrics, or from the spans of the local backend."""
+"""Where the watcher gets causes: from Datadog's trace metrics, or from the spans of the local backend or of Jaeger."""
 
 from collections.abc import Sequence
 from contextlib import suppress
@@ -17,7 +17,10 @@ from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.investigation import add_context, explain
 from sightline_investigation.sources.datadog.kpis import read_losses
+from sightline_investigation.sources.jaeger import investigation as jaeger
 from sightline_investigation.sources.local import resolve_links
+from sightline_investigation.sources.prometheus.pages import list_keys
+from sightline_investigation.sources.stack import Stack
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,3 +90,41 @@ class LocalSource(DatadogSource):
     def link_monitor(self, monitor: int) -> str:
         """Return the address of a monitor's page in the console."""
         return f"{self.app}/#/monitors/{monitor}"
+
+
+@dataclass(frozen=True, slots=True)
+class JaegerSource:
+    """Compares the traces of some environments. It has the members of `DatadogSource`, and no KPIs or deployments."""
+
+    stacks: Sequence[Stack]
+    delay_ms: ClassVar[int] = jaeger.ARRIVAL_MS
+    retry_ms: ClassVar[int] = 30_000
+    patience_ms: ClassVar[int] = 60_000
+
+    def explain(self, alerts: Sequence[Alert], env: str, now: int) -> list[Group]:
+        """Group alerts by their cause.
+
+        Raises:
+            SightlineError: Jaeger does not answer.
+        """
+        stack = next((stack for stack in self.stacks if stack.env == env), None)
+        if stack is None:
+            raise SightlineError(f"the environment `{env}` is no longer watched")
+        return jaeger.explain(stack, alerts, now, list_keys(stack, alerts))
+
+    def complete(self, report: Report) -> Report:
+        """Return the report, which is complete."""
+        return report
+
+    def add_losses(self, report: Report, kpis: Sequence[str]) -> Report:  # noqa: ARG002
+        """Return the report."""
+        return report
+
+    def list_deployments(self, env: str, services: Sequence[str], window: Window) -> list[Event]:  # noqa: ARG002
+        """Return nothing."""
+        return []
+
+    def link_monitor(self, monitor: int) -> str:  # noqa: ARG002
+        """Return the address of Alertmanager's alerts, if all environments have the same."""
+        links = {first.link for stack in self.stacks for first in stack.alertmanagers[:1]}
+        return links.pop() if len(links) == 1 else ""

@@ -1,32 +1,49 @@
 """Polls the monitors, and turns their alerts into messages."""
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Protocol
 
 from sightline_core.http_client import without_credentials
 from sightline_core.http_client.retry_policy import ONCE
 from sightline_datadog.monitor_groups import GroupState, is_paging
 from sightline_datadog.sites import find_app
 from sightline_datadog.transport import ClientTransport
+from sightline_investigation.alert_groups import Alert
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.sources.datadog.api import TIMEOUT_S
 from sightline_investigation.sources.local import TIMEOUT_S as LOCAL_TIMEOUT_S
+from sightline_investigation.sources.stack import Stack
+from sightline_investigation.watch.alertmanager_pages import AlertmanagerPages
 from sightline_investigation.watch.incidents import Tracker
-from sightline_investigation.watch.model import Message, State
+from sightline_investigation.watch.model import Key, Message, State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.request_limits import LimitedTransport
-from sightline_investigation.watch.sources import DatadogSource, LocalSource
+from sightline_investigation.watch.sources import DatadogSource, JaegerSource, LocalSource
+
+
+class AlertFeed(Protocol):
+    """The alerts to watch. Its methods raise `SightlineError` if they cannot be read."""
+
+    @property
+    def problem(self) -> str | None:
+        """Why the last poll, if it was quiet, does not show that all is well."""
+
+    def read_states(self) -> dict[Key, GroupState]:
+        """Return the state of each watched group."""
+
+    def describe(self, states: Sequence[GroupState], now: int) -> Iterator[Alert]:
+        """Yield the alerts of groups."""
 
 
 @dataclass(frozen=True, slots=True)
 class Watcher:
-    """Reads monitors and telemetry. It writes nothing, and sends nothing."""
+    """Reads monitors and telemetry. It writes nothing, and sends nothing. Only Datadog's API has a `transport`."""
 
-    transport: LimitedTransport
-    monitors: MonitorReader
+    transport: LimitedTransport | None
+    monitors: AlertFeed
     tracker: Tracker
     note: Callable[[str], None]
 
@@ -81,3 +98,14 @@ def connect(
     selection = select if isinstance(select, Selection) else Selection(matches=select)
     monitors = MonitorReader(transport, selection, target.local)
     return Watcher(transport, monitors, Tracker(state or State(), causes, warn), note)
+
+
+def follow_alertmanager(
+    stacks: Sequence[Stack],
+    tags: Sequence[str],
+    state: State,
+    warn: Callable[[str], None],
+    note: Callable[[str], None],
+) -> Watcher:
+    """Return a watcher of the pages of some environments; with `tags`, of their alerts with all these labels."""
+    return Watcher(None, AlertmanagerPages(stacks, state, tags), Tracker(state, JaegerSource(stacks), warn), note)

@@ -59,7 +59,7 @@ class Webhook:
     def _read_error(self, error: SightlineError) -> Answer:
         # A connection that is merely closed is no sign of arrival: load balancers do that during an outage.
         is_late = isinstance(error, NoAnswerError) and error.timeout and error.maybe_done
-        why = ": ".join(filter(None, (error.message, error.why)))
+        why = error.describe()
         if error.help:
             why += f" ({error.help})"
         # Some services have the secret in the host's name.

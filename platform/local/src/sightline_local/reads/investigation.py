@@ -31,6 +31,7 @@ def _select_tag(*keys: str) -> str:
 
 _VIEWS = f"""
 CREATE TEMP VIEW input_spans AS SELECT *, false AS reference FROM spans;
+CREATE TEMP VIEW input_weights AS SELECT 0::UBIGINT AS trace_lo, 1::DOUBLE AS stands_for WHERE false;
 CREATE TEMP VIEW input_logs AS
 SELECT *, false AS reference FROM logs WHERE NOT contains(coalesce(attributes, ''), '"dogstatsd":');
 CREATE TEMP VIEW input_usage AS

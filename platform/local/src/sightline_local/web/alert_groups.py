@@ -23,6 +23,7 @@ from sightline_investigation.alert_groups import (
     group_by_cause,
     group_by_episode,
     list_kpis,
+    place_groups,
 )
 from sightline_investigation.journeys.questions import add_failed_run, name_journeys, reorder_causes
 from sightline_investigation.model import FailedRun, Question, Report
@@ -194,9 +195,7 @@ class Investigator:
         def run() -> list[Group]:
             found = []
             for own, onset, analysis in self._compare_by_episode(alerts, env, still_fire=False):
-                for group in explain_alerts(own, env, onset, analysis):
-                    positions = tuple(alerts.index(own[position]) for position in group.positions)
-                    found.append(replace(group, positions=positions))
+                found += place_groups(explain_alerts(own, env, onset, analysis), own, alerts)
             return found
 
         groups: list[Group] = self._reuse((env, *alerts), run)

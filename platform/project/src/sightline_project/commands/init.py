@@ -69,6 +69,10 @@ _FORMS = {
 @click.option("--combine", is_flag=True, help="Let one monitor page for all paging windows of an SLO.")
 @click.option("--operation", metavar="NAME", help="The name of the entry spans. Default: as found, else a guess.")
 @click.option("--prometheus", metavar="URL", default="", help="Start a project for this Prometheus instead of Datadog.")
+@click.option("--jaeger", metavar="URL", help="With --prometheus: the Jaeger in which `investigate` finds causes.")
+@click.option(
+    "--alertmanager", multiple=True, metavar="URL", help="With --prometheus: its Alertmanager. Repeat it for replicas."
+)
 @click.option("--name", help="The project's name. Default: that of its only service, or of the repository.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool, **answers: Any) -> int:
@@ -107,7 +111,7 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
         if project is None:
             is_named = len(services) == 1 and (discover or answers["service"])
             name = name or (services[0].name if is_named else name_project())
-            project = start_project(name, environments, prometheus)
+            project = start_project(name, environments, prometheus, answers["jaeger"], answers["alertmanager"])
             origin = find_origin()
             workflow, text = build_workflow(project, origin)
             files = {project.file: project.text, workflow: text}
@@ -180,6 +184,11 @@ def _describe(
 def _is_for_prometheus(project: Project | None, url: str, answers: dict[str, Any]) -> bool:
     """Whether the new SLOs are for Prometheus; raise a `click.UsageError` for options that do not fit that."""
     slos = find_folder(project, "slos") if project else None
+    for option in ("jaeger", "alertmanager"):
+        if answers[option] and project is not None:
+            raise click.UsageError(f"--{option} only starts a project; set `{option}` in {project.file}")
+        if answers[option] and not url:
+            raise click.UsageError(f"--{option} needs --prometheus")
     if (
         url
         and project is not None

@@ -124,7 +124,7 @@ def _budget_alert(slo: Slo, identity: Identity) -> Iterator[Rule]:
         "alert": f"{slo.alert_name}Budget",
         "expr": _keep_own(slo, identity, promql.deduplicate(identity, expr), set_here),
         "labels": {**_as_templates(identity.labels), **set_here},
-        "annotations": {"title": text, "summary": text, **_explain(impact, slo.runbook), **own.annotations},
+        "annotations": {"title": text, "summary": text, **_explain(slo, impact, slo.runbook), **own.annotations},
     }
 
 
@@ -148,7 +148,7 @@ def traffic_alert(slo: Slo) -> Iterator[Rule]:
         "annotations": {
             "title": f"{escape_template(traffic.name)}: {_name_place(slo)} has no traffic",
             "summary": describe_silence(slo, traffic),
-            **_explain(find_own_impact(slo), None),
+            **_explain(slo, find_own_impact(slo), None),
             **own.annotations,
             **({"runbook": runbook} if runbook else {}),
         },
@@ -160,11 +160,14 @@ def _name_place(slo: Slo) -> str:
     return f"{slo.key} in {escape_template(slo.environment)}" if slo.environment else slo.key
 
 
-def _explain(impact: str, runbook: str | None) -> dict[str, str]:
+def _explain(slo: Slo, impact: str, runbook: str | None) -> dict[str, str]:
     """Return the annotations that say what users suffer, and what to do."""
     annotations = {"impact": escape_template(impact)} if impact else {}
     if runbook:
         annotations["runbook"] = runbook
+    if slo.has_jaeger:
+        choice = [] if slo.owns_unlabelled else ["--env", slo.environment]
+        annotations["investigate"] = escape_template(" ".join(["sightline investigate --slo", slo.key, *choice]))
     return annotations
 
 
@@ -190,7 +193,7 @@ def _burn_alerts(slo: Slo, identity: Identity) -> Iterator[Rule]:
     """
     labels = _as_templates(identity.labels)
     title = f"{escape_template(slo.alert_name)}: {_name_place(slo)} burns its budget"
-    explanation = _explain(slo.impact or describe_impact(slo), slo.runbook)
+    explanation = _explain(slo, slo.impact or describe_impact(slo), slo.runbook)
     for window in slo.alerting_windows:
         own = slo.alerts[window.severity]
         long, short = format_window(window.long_s), format_window(window.short_s)

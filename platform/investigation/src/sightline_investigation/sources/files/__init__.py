@@ -13,13 +13,6 @@ from sightline_investigation.spans import analysis
 from sightline_investigation.spans.duckdb_tables import Database, open_scratch
 from sightline_investigation.spans.journey_runs import find_failed_run
 
-_MARK_ENTRIES = """
-UPDATE input_spans s SET entry = true FROM input_spans p
-WHERE NOT s.entry AND s.kind = 'internal' AND p.trace_lo = s.trace_lo AND p.span_id = s.parent_id
-    AND p.service <> s.service
-"""
-"""Without a kind, only its parent tells that a span is a request."""
-
 
 def investigate(question: Question, files: Path, baseline_files: Path | None = None) -> Report:
     """Return the report, whose `missing` also names what could not be read.
@@ -30,7 +23,6 @@ def investigate(question: Question, files: Path, baseline_files: Path | None = N
     with open_scratch("500MB") as connection:
         try:
             skipped = load(connection, files, baseline_files)
-            connection.execute(_MARK_ENTRIES)
             report = analysis.investigate(connection, question)
             if not question.services:
                 period = choose_period(question, report.window.end)

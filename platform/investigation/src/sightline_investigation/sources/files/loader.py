@@ -2,7 +2,7 @@
 
 import os
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,12 @@ DELETE FROM input_spans WHERE rowid IN (
     QUALIFY row_number() OVER (PARTITION BY trace_lo, span_id, start_ns, service, reference ORDER BY rowid) > 1
 )
 """
+_MARK_ENTRIES = """
+UPDATE input_spans s SET entry = true FROM input_spans p
+WHERE NOT s.entry AND s.kind = 'internal' AND p.trace_lo = s.trace_lo AND p.span_id = s.parent_id
+    AND p.service <> s.service
+"""
+"""Without a kind, only its parent tells that a span is a request."""
 
 
 def load(connection: Any, files: Path, baseline_files: Path | None = None) -> tuple[Gap, ...]:
@@ -39,9 +45,25 @@ def load(connection: Any, files: Path, baseline_files: Path | None = None) -> tu
         gaps = _Loader(connection, files, reference=False).load(baseline_files)
         if baseline_files:
             gaps += _Loader(connection, baseline_files, reference=True).load(files)
+    copies = finish_tables(connection)
+    return (*gaps, Gap("files", f"skipped {count_of(copies, 'repeated span')}")) if copies else gaps
+
+
+def finish_tables(connection: Any) -> int:
+    """Complete the spans once all are loaded, and return how many were there twice."""
     # An export that was sent again would look like calls that multiply.
     (copies,) = connection.execute(_DELETE_COPIES).fetchone()
-    return (*gaps, Gap("files", f"skipped {count_of(copies, 'repeated span')}")) if copies else gaps
+    connection.execute(_MARK_ENTRIES)
+    return int(copies)
+
+
+def insert_rows(connection: Any, table: str, rows: Sequence[Row], *, reference: bool = False) -> None:
+    """Add at least one row of `rows.convert` to its table."""
+    schema = Table.from_arrow(connection.table(table).limit(0)).schema
+    columns = [*zip(*rows, strict=True), [reference] * len(rows)]
+    arrays = [Array(column, kind) for column, kind in zip(columns, schema.types, strict=True)]
+    batch = RecordBatch.from_arrays(arrays, names=schema.names)
+    connection.from_arrow(Table.from_batches([batch])).insert_into(table)
 
 
 class _Loader:
@@ -112,11 +134,7 @@ class _Loader:
 
     def _flush(self) -> None:
         for table, rows in self._rows.items():
-            schema = Table.from_arrow(self._connection.table(table).limit(0)).schema
-            columns = [*zip(*rows, strict=True), [self._reference] * len(rows)]
-            arrays = [Array(column, kind) for column, kind in zip(columns, schema.types, strict=True)]
-            batch = RecordBatch.from_arrays(arrays, names=schema.names)
-            self._connection.from_arrow(Table.from_batches([batch])).insert_into(table)
+            insert_rows(self._connection, table, rows, reference=self._reference)
             self._loaded += len(rows)
         self._rows.clear()
         self._bytes = 0

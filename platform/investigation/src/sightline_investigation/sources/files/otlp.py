@@ -111,6 +111,7 @@ class _Request(_Message, frozen=True):
     resource_spans: tuple[ResourceGroup, ...] = ()
     resource_logs: tuple[ResourceGroup, ...] = ()
     resource_metrics: tuple[ResourceGroup, ...] = ()
+    result: _Request | None = None  # Jaeger's API wraps a message
 
 
 class NotJsonError(ValueError):
@@ -137,6 +138,7 @@ def decode(message: bytes) -> tuple[ResourceGroup, ...]:
             raise ValueError("cut off") from None
         place = re.search(r"byte (\d+)", str(error))
         raise NotJsonError(message.count(b"\n", 0, int(place[1]) if place else 0)) from None
+    request = request.result or request
     groups = request.resource_spans + request.resource_logs + request.resource_metrics
     if not any(group.scope_spans or group.scope_logs or group.scope_metrics for group in groups):
         raise ValueError("no scopeSpans, scopeLogs or scopeMetrics")

@@ -1,0 +1,91 @@
+"""Chooses the times to search: the episodes in question, and healthy time before them."""
+
+import math
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+
+from sightline_investigation.episode_choice import list_candidates
+from sightline_investigation.history import BASELINE_MS, History, subtract
+from sightline_investigation.model import Question, Window
+from sightline_investigation.spans.periods import DEFAULT_WINDOW, MINUTE
+
+_EVEN_SLICE_MS = 15_000
+"""A full slice may have only its last traces. The rest of it must stay too short to look like a silence."""
+_EVEN_MS = 30 * MINUTE
+_EVEN_BASELINE_MS = 10 * MINUTE
+_MIN_SLICE_MS = 5000  # slow traces would be in several shorter ones
+_WINDOW_SLICES = 30
+_BASELINE_SLICES = 20
+_MIN_BASELINE_MS = 5 * MINUTE
+_BASELINE_REQUESTS = 500
+
+
+def slice_evenly(start: int | None, end: int, budget: int) -> list[Window]:
+    """Return the slices of half an hour around a start, or before the end. Without counters, they must be alike."""
+    first = end - _EVEN_MS if start is None else start - _EVEN_BASELINE_MS
+    whole = Window(first, min(end, first + _EVEN_MS))
+    return _divide(whole, min(math.ceil((whole.end - first) / _EVEN_SLICE_MS), budget))
+
+
+def slice_episodes(history: History, questions: Sequence[Question], per_second: float, budget: int) -> list[Window]:
+    """Return the slices that some questions need. A service with few requests `per_second` gets a longer baseline."""
+    windows = _merge(window for question in questions for window in _list_windows(history, question))
+    length = min(max(round(1000 * _BASELINE_REQUESTS / max(per_second, 0.01)), _MIN_BASELINE_MS), BASELINE_MS)
+    healthy = _merge(
+        part for window in windows for part in _keep_last(history.frame(questions[0], window).healthy, length)
+    )
+    baselines = [part for whole in healthy for part in subtract(whole, windows)]
+    planned = [(window, _WINDOW_SLICES) for window in windows]
+    planned += [(part, math.ceil(_BASELINE_SLICES * (part.end - part.start) / length)) for part in baselines]
+    scale = min(budget / sum(count for _, count in planned), 1)
+    slices = []
+    for whole, count in planned:
+        slices += _divide(whole, max(min(int(count * scale), (whole.end - whole.start) // _MIN_SLICE_MS), 1))
+    return slices[:budget]
+
+
+def _list_windows(history: History, question: Question) -> Iterator[Window]:
+    end = history.data.end
+    if question.start is not None:
+        yield Window(question.start, end)
+        return
+    candidates = list_candidates(history, question)
+    if not candidates:
+        yield Window(max(end - DEFAULT_WINDOW, (history.data.start + end) // 2), end)
+    for episode in {*candidates, *(earlier for row in candidates for earlier in history.list_lasting(row.start))}:
+        # What follows shows whether a release was rolled back.
+        yield Window(episode.start, min(episode.end + MINUTE, end) if episode.has_ended else end)
+
+
+def _keep_last(parts: Sequence[Window], length: int) -> Iterator[Window]:
+    for part in reversed(parts):
+        if length > 0:
+            yield Window(max(part.start, part.end - length), part.end)
+        length -= part.end - part.start
+
+
+def _merge(windows: Iterable[Window]) -> list[Window]:
+    merged: list[Window] = []
+    for window in sorted(windows, key=lambda window: window.start):
+        if merged and window.start <= merged[-1].end:
+            merged[-1] = Window(merged[-1].start, max(merged[-1].end, window.end))
+        else:
+            merged.append(window)
+    return merged
+
+
+def _divide(whole: Window, count: int) -> list[Window]:
+    bounds = [whole.start + (whole.end - whole.start) * number // count for number in range(count + 1)]
+    return [Window(*pair) for pair in pairwise(bounds)]
+
+
+def list_strata(slices: Sequence[Window], history: History, start: int | None) -> list[Window]:
+    """Return the stretches of the slices that have one length, and in which no episode begins or ends."""
+    cuts = {start, *(at for episode in history.episodes for at in (episode.start, episode.end))}
+    ordered = sorted(slices, key=lambda part: part.start)
+    cuts |= {later.start for earlier, later in pairwise(ordered) if abs(earlier.seconds - later.seconds) > 1}
+    strata = []
+    for whole in _merge(ordered):
+        inner = sorted(at for at in cuts if at is not None and whole.start < at < whole.end)
+        strata += [Window(*pair) for pair in pairwise([whole.start, *inner, whole.end])]
+    return strata

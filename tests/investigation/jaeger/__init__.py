@@ -1,0 +1,1 @@
+"""Tests of Jaeger as a source, and of the watcher of Alertmanager."""
