@@ -11,12 +11,16 @@ from typing import Any, NamedTuple
 
 import duckdb
 
+from sightline_core.lookup_indexes import group_by
+
 SCRAPE_S = 15
 BOUNDS_MS = (100, 200, 400, 800, 1000, 1400, 2000, 5000)
 """Of the default buckets of the collector's span metrics."""
 KINDS = {"internal": 1, "server": 2, "client": 3, "producer": 4, "consumer": 5}
 _COUNTED = {2: "SPAN_KIND_SERVER", 5: "SPAN_KIND_CONSUMER"}
 _BATCH = 2000
+_OF_RESOURCE = ("service.", "telemetry.", "deployment.")
+"""The backend has added the attributes of a resource to each of its spans."""
 
 
 class Span(NamedTuple):
@@ -61,12 +65,14 @@ def read_backend(folder: Path) -> Iterator[Span]:
     columns = (
         "trace_hi, trace_lo, span_id, parent_id, service, resource, kind, start_ns, duration_ns, error, env, version"
     )
-    resources: dict[tuple[str, ...], dict[str, Any]] = {}
+    resources: dict[str, dict[str, Any]] = {}
     with duckdb.connect(str(file), read_only=True) as connection:
         rows = connection.execute(f"SELECT {columns}, tags FROM spans").fetchall()  # noqa: S608 - constants
     for high, low, number, parent, service, name, kind, start, duration, error, env, version, tags in rows:
-        owner = {"service.name": service, "deployment.environment.name": env, "service.version": version}
-        resource = resources.setdefault((service, env, version), {"attributes": _to_attributes(owner)})
+        attributes = json.loads(tags or "{}")
+        owner = {key: attributes.pop(key) for key in list(attributes) if key.startswith(_OF_RESOURCE)}
+        owner |= {"service.name": service, "deployment.environment.name": env, "service.version": version}
+        resource = resources.setdefault(json.dumps(owner), {"attributes": _to_attributes(owner)})
         body = {
             "traceId": f"{high or 0:016x}{low:016x}",
             "spanId": f"{number:016x}",
@@ -75,7 +81,7 @@ def read_backend(folder: Path) -> Iterator[Span]:
             "kind": KINDS.get(kind, 1),
             "startTimeUnixNano": str(start),
             "endTimeUnixNano": str(start + duration),
-            "attributes": _to_attributes(json.loads(tags or "{}")),
+            "attributes": _to_attributes(attributes),
             "status": {"code": 2} if error else {},
         }
         yield Span(resource, {}, body)
@@ -111,8 +117,10 @@ def sample(spans: Sequence[Span], policy: str) -> list[Span]:
 def to_messages(spans: Iterable[Span]) -> Iterator[dict[str, Any]]:
     """Yield OTLP messages, in the order in which the spans ended."""
     for batch in batched(sorted(spans, key=lambda span: span.end), _BATCH, strict=False):
+        by_origin = group_by(batch, lambda span: json.dumps([span.resource, span.scope]))
         groups = [
-            {"resource": span.resource, "scopeSpans": [{"scope": span.scope, "spans": [span.body]}]} for span in batch
+            {"resource": own[0].resource, "scopeSpans": [{"scope": own[0].scope, "spans": [span.body for span in own]}]}
+            for own in by_origin.values()
         ]
         yield {"resourceSpans": groups}
 

@@ -4,13 +4,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from sightline_core.quantities import count_of
 from sightline_investigation.actions import add_action
 from sightline_investigation.history import subtract
 from sightline_investigation.model import Gap, Impact, Question, Report, Requests, Symptom, Window
 from sightline_investigation.output.phrases import format_value
 from sightline_investigation.ranking import MIN_SCORE, decide
 from sightline_investigation.sources.jaeger.searches import Searched
-from sightline_investigation.sources.jaeger.weights import TracedRequest, list_counted
+from sightline_investigation.sources.jaeger.weights import TracedRequest, list_bad, list_counted
 from sightline_investigation.sources.prometheus.counters import Count, Counter
 from sightline_investigation.spans.analysis import MIN_REQUESTS
 from sightline_investigation.spans.findings import score_shares
@@ -23,6 +24,8 @@ _FAR = 2
 _MIN_COMPLETE = 0.8
 """Traces that have this share of the counted requests are no sample."""
 _MAX_INCOMPLETE = 0.1
+_MIN_SEEN = 20
+_NEAR_MS = 30_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,9 +57,7 @@ class _Measured(NamedTuple):
 
     @property
     def seen_bad(self) -> list[TracedRequest]:
-        if self.counter.measure == "errors":
-            return [row for row in self.seen if row.has_failed]
-        return [row for row in self.seen if row.duration_ms > (self.counter.slow_ms or 0)]
+        return list_bad(self.counter, self.seen)
 
     @property
     def is_sample(self) -> bool:
@@ -65,7 +66,9 @@ class _Measured(NamedTuple):
 
 def limit_claims(report: Report, question: Question, sample: Sample) -> Report:
     """Return a report without the causes that the sample cannot show, and without `likely` if it may be distorted."""
-    healthy = subtract(report.baseline, report.left_out) if report.baseline else []
+    lead_ms = max((counter.lead_ms for counter in sample.counters), default=0)
+    unhealthy = [Window(part.start - lead_ms, part.end) for part in (*report.left_out, report.window)]
+    healthy = subtract(report.baseline, unhealthy) if report.baseline else []
     measured = [
         _Measured(
             row, row.count(healthy), row.count([report.window]), list_counted(row, sample.requests, report.window)
@@ -76,6 +79,7 @@ def limit_claims(report: Report, question: Question, sample: Sample) -> Report:
     risen = [row for row in measured if row.has_risen]
     blind = list(_find_blindness(measured, question, sample))
     doubts = [*_find_unread(sample.searched), *(gap for row in risen for gap in _find_distortion(row, sample))]
+    doubts += [*_find_small_sample(risen or measured), *_find_restarts(report)] if report.causes else []
     causes = () if blind else report.causes
     if sample.searched.unread:
         causes = tuple(cause for cause in causes if cause.changes[0].signal != "traffic")
@@ -136,6 +140,22 @@ def _find_distortion(row: _Measured, sample: Sample) -> Iterator[Gap]:
     if is_certain and not counted / _FAR < share < counted * _FAR:
         shares = f"{format_value(counted, 'ratio')} in Prometheus, but {format_value(share, 'ratio')} in the traces"
         yield Gap("traces", f"{row.counter.subject} are {shares}")
+
+
+def _find_small_sample(measured: Sequence[_Measured]) -> Iterator[Gap]:
+    """Yield a gap if only a sample was read, and it has too few bad requests to tell a caller's fault from a callee's."""
+    seen = max((len(row.seen_bad if row.has_risen else row.seen) for row in measured), default=0)
+    if seen < _MIN_SEEN and measured and all(row.is_sample for row in measured):
+        yield Gap("traces", f"the sample shows the fault in at most {count_of(seen, 'request')}")
+
+
+def _find_restarts(report: Report) -> Iterator[Gap]:
+    """Yield a gap if a caller of the cause was restarted when the fault began. Jaeger shows no changed settings."""
+    cause = report.causes[0]
+    for change in report.nearby_changes if cause.trigger is None else ():
+        is_near = abs(change.at - report.window.start) <= _NEAR_MS
+        if change.kind == "restart" and change.service in cause.path[:-1] and is_near:
+            yield Gap("settings", f"{change.service} was restarted when the fault began, perhaps with other ones")
 
 
 def _find_arriving(report: Report, sample: Sample) -> Iterator[Gap]:

@@ -12,6 +12,7 @@ from sightline_investigation.history import History
 from sightline_investigation.model import Gap, Question, Report, Window
 from sightline_investigation.output.phrases import format_time
 from sightline_investigation.sources.jaeger.claims import Sample, limit_claims
+from sightline_investigation.sources.jaeger.onsets import correct_onsets
 from sightline_investigation.sources.jaeger.searches import (
     MAX_SEARCHES,
     MAX_SERVICES,
@@ -32,6 +33,8 @@ from sightline_investigation.spans.periods import DEFAULT_WINDOW, choose_env
 
 ARRIVAL_MS = 15_000
 """The newest traces are left out, because exporters and collectors still hold parts of them."""
+_MAX_COUNTED = 10
+"""Of a project with more services, only the counters of those in question are read."""
 _REQUESTS = f"""
 SELECT trace_lo, service, resource, start_ns // {MS}, duration_ns / {MS}, error OR coalesce(status_code, 0) >= 500
 FROM input_spans WHERE entry AND kind <> 'client' AND {IN_ENV} ORDER BY start_ns
@@ -102,7 +105,11 @@ def _read_past(
     if whole.start is not None and whole.start >= end:
         raise SightlineError("the traces of this time are still arriving", help="wait, or give an earlier --from")
     services, gaps = _choose_services(stack, whole, end)
-    counters, history = _read_counters(stack, whole, services, slos, Window(end, now), gaps)
+    try:
+        counters, history = _read_counters(stack, whole, services, slos, end=end, now=now)
+    except SightlineError as error:
+        counters, history = [], None
+        gaps.append(Gap("Prometheus", error.describe()))
     budget = MAX_SEARCHES // len(services)
     if history:
         per_second = min(counter.count([history.data]).total for counter in counters) / history.data.seconds
@@ -117,6 +124,7 @@ def _read_past(
         env, others = _choose_env(source, stack, replace(whole, services=()), end)
         source = source.bind(env=env)
         requests = [TracedRequest(*row) for row in source.rows(_REQUESTS)]
+        history = history and correct_onsets(history, counters, requests)
         weights = weigh_traces(counters, requests, list_strata(slices, history, whole.start)) if history else {}
         source.rows(_WEIGH, traces=list(weights), weights=list(weights.values()))
         past = Past(source, (*gaps, *others), history or read_history(source, whole, slices[-1].end))
@@ -146,24 +154,27 @@ def _choose_services(stack: Stack, question: Question, end: int) -> tuple[list[s
     return services[:MAX_SERVICES], gaps
 
 
-def _read_counters(  # noqa: PLR0917 - one caller
-    stack: Stack, question: Question, services: Sequence[str], slos: Collection[str], ends: Window, gaps: list[Gap]
+def _read_counters(
+    stack: Stack, question: Question, services: Sequence[str], slos: Collection[str], *, end: int, now: int
 ) -> tuple[list[Counter], History | None]:
-    """Return counters and their episodes, if each service has one. `ends` are those of the traces and of all data."""
-    if stack.prometheus is None:
+    """Return the counters of the services and the episodes until `end`, if each service has a counter.
+
+    Raises:
+        SightlineError: Prometheus has not answered.
+    """
+    # A fault of another service is no healthy time, and its rollback is no trigger.
+    counted = {name_service(slo) for slo in stack.slos}
+    if len(counted) > _MAX_COUNTED:
+        counted.intersection_update(services)
+    if stack.prometheus is None or not counted.issuperset(services):
         return [], None
-    own = sorted((slo for slo in stack.slos if name_service(slo) in services), key=lambda slo: slo.key not in slos)
-    try:
-        counters = read_counters(stack.prometheus, own, question, ends.start, ends.end)
-    except SightlineError as error:
-        gaps.append(Gap("Prometheus", error.describe()))
+    chosen = sorted((slo for slo in stack.slos if name_service(slo) in counted), key=lambda slo: slo.key not in slos)
+    counters = read_counters(stack.prometheus, chosen, question, end, now)
+    own = [counter for counter in counters if counter.service in services]
+    if {counter.service for counter in own} != set(services):
         return [], None
-    if {counter.service for counter in counters} != set(services):
-        return [], None
-    history = find_history(counters, ends.start)
-    if (question.start or history.data.start) >= history.data.end:
-        return [], None
-    return counters, history
+    history = find_history(counters, end)
+    return (own, history) if (question.start or history.data.start) < history.data.end else ([], None)
 
 
 def _choose_env(source: Database, stack: Stack, question: Question, end: int) -> tuple[str, tuple[Gap, ...]]:

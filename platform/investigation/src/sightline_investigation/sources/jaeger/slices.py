@@ -15,7 +15,8 @@ _EVEN_MS = 30 * MINUTE
 _EVEN_BASELINE_MS = 10 * MINUTE
 _MIN_SLICE_MS = 5000  # slow traces would be in several shorter ones
 _WINDOW_SLICES = 30
-_BASELINE_SLICES = 20
+_OTHER_SLICES = 9
+"""A window's baseline gets two thirds as many slices, and the minute before it a sixth."""
 _MIN_BASELINE_MS = 5 * MINUTE
 _BASELINE_REQUESTS = 500
 
@@ -29,32 +30,40 @@ def slice_evenly(start: int | None, end: int, budget: int) -> list[Window]:
 
 def slice_episodes(history: History, questions: Sequence[Question], per_second: float, budget: int) -> list[Window]:
     """Return the slices that some questions need. A service with few requests `per_second` gets a longer baseline."""
-    windows = _merge(window for question in questions for window in _list_windows(history, question))
+    wanted = [pair for question in questions for pair in _list_windows(history, question)]
+    wanted.sort(key=lambda pair: (-pair[1], -pair[0].start))
     length = min(max(round(1000 * _BASELINE_REQUESTS / max(per_second, 0.01)), _MIN_BASELINE_MS), BASELINE_MS)
-    healthy = _merge(
-        part for window in windows for part in _keep_last(history.frame(questions[0], window).healthy, length)
-    )
-    baselines = [part for whole in healthy for part in subtract(whole, windows)]
-    planned = [(window, _WINDOW_SLICES) for window in windows]
-    planned += [(part, math.ceil(_BASELINE_SLICES * (part.end - part.start) / length)) for part in baselines]
-    scale = min(budget / sum(count for _, count in planned), 1)
+    for window, count in list(wanted):
+        # A change that is first seen in the window may be older.
+        wanted.append((Window(max(window.start - MINUTE, history.data.start), window.start), count / 6))
+        healthy = _keep_last(history.frame(questions[0], window).healthy, length)
+        wanted += [(part, 2 / 3 * count * (part.end - part.start) / length) for part in healthy]
+    planned: list[tuple[Window, float]] = []
+    for whole, count in wanted:
+        rest = subtract(whole, [known for known, _ in planned])
+        planned += [(part, count * part.seconds / whole.seconds) for part in rest]
+    scale = min(budget / sum(count + 1 for _, count in planned), 1)
     slices = []
     for whole, count in planned:
-        slices += _divide(whole, max(min(int(count * scale), (whole.end - whole.start) // _MIN_SLICE_MS), 1))
+        slices += _divide(whole, max(min(round(count * scale), (whole.end - whole.start) // _MIN_SLICE_MS), 1))
     return slices[:budget]
 
 
-def _list_windows(history: History, question: Question) -> Iterator[Window]:
+def _list_windows(history: History, question: Question) -> Iterator[tuple[Window, float]]:
+    """Yield each time that a question may be about, with its number of slices. The most probable one gets most."""
     end = history.data.end
     if question.start is not None:
-        yield Window(question.start, end)
+        yield Window(question.start, end), _WINDOW_SLICES
         return
     candidates = list_candidates(history, question)
     if not candidates:
-        yield Window(max(end - DEFAULT_WINDOW, (history.data.start + end) // 2), end)
-    for episode in {*candidates, *(earlier for row in candidates for earlier in history.list_lasting(row.start))}:
+        yield Window(max(end - DEFAULT_WINDOW, (history.data.start + end) // 2), end), _WINDOW_SLICES
+    for episode in dict.fromkeys(
+        [*candidates, *(own for row in candidates for own in history.list_lasting(row.start))]
+    ):
         # What follows shows whether a release was rolled back.
-        yield Window(episode.start, min(episode.end + MINUTE, end) if episode.has_ended else end)
+        window = Window(episode.start, min(episode.end + MINUTE, end) if episode.has_ended else end)
+        yield window, _WINDOW_SLICES if episode is candidates[0] else _OTHER_SLICES
 
 
 def _keep_last(parts: Sequence[Window], length: int) -> Iterator[Window]:

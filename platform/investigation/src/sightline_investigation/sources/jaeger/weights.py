@@ -27,6 +27,13 @@ def list_counted(counter: Counter, requests: Sequence[TracedRequest], time: Wind
     return [row for row in own if counter.includes(row.resource)]
 
 
+def list_bad(counter: Counter, requests: Sequence[TracedRequest]) -> list[TracedRequest]:
+    """Return those that are bad by the measure of a counter. If its bound is not known, any may be slow."""
+    if counter.measure == "errors":
+        return [row for row in requests if row.has_failed]
+    return [row for row in requests if row.duration_ms > (counter.slow_ms or 0)]
+
+
 def weigh_traces(
     counters: Sequence[Counter], requests: Sequence[TracedRequest], strata: Sequence[Window]
 ) -> dict[int, float]:

@@ -30,7 +30,8 @@ RANGES_S = (4, 10, 20, 30, 60, 120, 300)
 _MIN_COVERED = 0.9
 _TRIAL_S = 600
 _TRIAL_STEP_S = 7  # no multiple of a usual scrape interval, so that a range meets samples in each phase
-_MAX_STEPS = 900
+_MAX_STEPS = 1500
+_STEPS_IN_RANGE = 6  # with longer steps, the unknown times of the scrapes would blur an onset further
 
 
 class Count(NamedTuple):
@@ -48,13 +49,17 @@ class Count(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Counter:
-    """The events of an SLI in each interval of a grid, by route. Its bad events are the `errors`, also slow ones."""
+    """The events of an SLI in each interval of a grid, by route. Its bad events are the `errors`, also slow ones.
+
+    An event may be in an interval that is `lead_ms` too early.
+    """
 
     slo: Slo
     measure: Measure
     slow_ms: float | None
     grid: Grid
     routes: Sequence[Activity]
+    lead_ms: int = 0
 
     @property
     def service(self) -> str:
@@ -107,7 +112,7 @@ def read_counters(api: PrometheusApi, slos: Sequence[Slo], question: Question, e
     anchor = find_anchor(question, end)
     first = anchor - 2 * BASELINE_MS
     range_s = _find_range(api, [sli for _, sli in chosen], min(anchor, now) // 1000)
-    step_s = max(range_s // 2, math.ceil((end - first) / 1000 / _MAX_STEPS))
+    step_s = max(range_s // _STEPS_IN_RANGE, 2, math.ceil((end - first) / 1000 / _MAX_STEPS))
     range_s = max(range_s, step_s)
     # Whole steps, so that an episode keeps its times from one question to the next.
     start_s = first // 1000 // step_s * step_s
@@ -116,15 +121,16 @@ def read_counters(api: PrometheusApi, slos: Sequence[Slo], question: Question, e
         {"total": at(sli.total, range_s), "part": at(sli.queries[0], range_s)} for _, sli in chosen
     ]
     answers = [_require(results) for results in ask_each(api, queries, last_s, start_s, step_s)]
-    # Events are counted late: when they end, and when they are exported. So a point stands for the start of its range.
-    grid = Grid((start_s - range_s) * 1000, step_s * 1000)
+    # An event first shows up to a scrape and a step later. An onset that is placed too late would spoil the baseline.
+    lead_ms = (range_s // 2 + step_s) * 1000
+    grid = Grid(start_s * 1000 - lead_ms, step_s * 1000)
     seconds = range(start_s, last_s + 1, step_s)
     counters = []
     for (slo, sli), results in zip(chosen, answers, strict=True):
         totals, parts = (_read_routes(results[name], slo, seconds, step_s / range_s) for name in ("total", "part"))
         if routes := list(_list_routes(name_service(slo), totals, parts, counts_bad=sli.bad is not None)):
             symptom = read_symptom(slo, "")
-            counters.append(Counter(slo, symptom.kind, symptom.slow_ms, grid, routes))
+            counters.append(Counter(slo, symptom.kind, symptom.slow_ms, grid, routes, lead_ms))
     return counters
 
 
