@@ -7,7 +7,6 @@ docs/development/incidents.md describes the method. The folders are not changed.
 
 import argparse
 import json
-import os
 import re
 import subprocess
 import sys
@@ -59,10 +58,10 @@ from sightline_slo.status.server_connection import ServerConnection
 get = ServerConnection.get
 paths = []
 ServerConnection.get = lambda self, path: paths.append(path) or get(self, path)
-atexit.register(lambda: print(len(paths)))
+atexit.register(lambda: print(len(paths), open("/proc/self/status").read().split("VmHWM:")[1].split()[0]))
 main()
 """
-"""Runs the command, and then prints the number of its requests to Jaeger."""
+"""Runs the command, and then prints the number of its requests to Jaeger, and its kilobytes of memory."""
 PROJECT = """
 version: sightline/project/v1
 name: replay
@@ -276,10 +275,9 @@ def run_command(folder: Path, case: dict[str, Any]) -> tuple[float, float, int, 
     times = ["--from", str(int(case["start"])), "--to", str(int(case["end"]))]
     began = time.perf_counter()
     command = [sys.executable, "-c", COUNTING, "investigate", "--service", case["entry"], *times]
-    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as process:
-        lines = process.stdout.read().splitlines()
-        usage = os.wait4(process.pid, 0)[2]
-    return time.perf_counter() - began, usage.ru_maxrss / 1024, int(lines[-1]), lines[0]
+    lines = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=True).stdout.splitlines()
+    requests, kilobytes = map(int, lines[-1].split())
+    return time.perf_counter() - began, kilobytes / 1024, requests, lines[0]
 
 
 def replay_busy(folder: Path, work: Path) -> None:

@@ -136,6 +136,8 @@ def main(
     project = find_project() if watch and not tags else find_valid_project(console.warn)
     choice, tag = choose_tag(project, env)
     reads_jaeger = bool(jaeger) or (not (files or monitor or source) and _prefers_jaeger(choice, watch=watch))
+    if reads_jaeger and project and not (jaeger or choice.environments):
+        project.select(env)  # raises with the names of its environments
     if watch:
         from sightline_investigation.watch import command
         from sightline_investigation.watch.monitors import Selection
@@ -180,7 +182,8 @@ def _print_report(console: Console, report: Report, source: str, place: str, use
 
 def _prefers_jaeger(choice: Choice, *, watch: bool) -> bool:
     """Whether the project names a Jaeger, or has nothing that a watcher of Datadog could follow."""
-    if any(env.alertmanagers if watch else env.jaeger for env in choice.environments):
+    environments = choice.environments or (choice.project.environments if choice.project else ())
+    if any(env.alertmanagers if watch else env.jaeger for env in environments):
         return True
     parts = [part for env in choice.environments for part in env.parts]
     return watch and bool(parts) and all(part.is_for_prometheus for part in parts)

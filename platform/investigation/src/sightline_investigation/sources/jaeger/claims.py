@@ -7,7 +7,7 @@ from typing import NamedTuple
 from sightline_core.quantities import count_of
 from sightline_investigation.actions import add_action
 from sightline_investigation.history import subtract
-from sightline_investigation.model import Gap, Impact, Question, Report, Requests, Symptom, Window
+from sightline_investigation.model import Cause, Gap, Impact, Question, Report, Requests, Symptom, Window
 from sightline_investigation.output.phrases import format_value
 from sightline_investigation.ranking import MIN_SCORE, decide
 from sightline_investigation.sources.jaeger.searches import Searched
@@ -79,7 +79,8 @@ def limit_claims(report: Report, question: Question, sample: Sample) -> Report:
     risen = [row for row in measured if row.has_risen]
     blind = list(_find_blindness(measured, question, sample))
     doubts = [*_find_unread(sample.searched), *(gap for row in risen for gap in _find_distortion(row, sample))]
-    doubts += [*_find_small_sample(risen or measured), *_find_restarts(report)] if report.causes else []
+    if report.causes:
+        doubts += [*_find_small_sample(measured), *_find_silent_errors(report.causes[0]), *_find_restarts(report)]
     causes = () if blind else report.causes
     if sample.searched.unread:
         causes = tuple(cause for cause in causes if cause.changes[0].signal != "traffic")
@@ -143,10 +144,21 @@ def _find_distortion(row: _Measured, sample: Sample) -> Iterator[Gap]:
 
 
 def _find_small_sample(measured: Sequence[_Measured]) -> Iterator[Gap]:
-    """Yield a gap if only a sample was read, and it has too few bad requests to tell a caller's fault from a callee's."""
-    seen = max((len(row.seen_bad if row.has_risen else row.seen) for row in measured), default=0)
-    if seen < _MIN_SEEN and measured and all(row.is_sample for row in measured):
-        yield Gap("traces", f"the sample shows the fault in at most {count_of(seen, 'request')}")
+    """Yield a gap if a sample has too few of the counted bad requests to tell a caller's fault from a callee's."""
+    risen = [row for row in measured if row.has_risen]
+    if not measured or not all(row.is_sample for row in risen or measured):
+        return
+    if not risen:
+        yield Gap("impact", "Prometheus counts no rise, so only a sample of traces shows one")
+    elif (seen := max(len(row.seen_bad) for row in risen)) < _MIN_SEEN:
+        yield Gap("traces", f"the sample shows the fault in only {count_of(seen, 'request')}")
+
+
+def _find_silent_errors(cause: Cause) -> Iterator[Gap]:
+    """Yield a gap for a service's own failures without a text. Few drivers trace a connection that fails."""
+    is_own = cause.kind == "service" and cause.changes[0].signal == "errors"
+    if is_own and not (cause.trace and cause.trace.error):
+        yield Gap("errors", f"the spans of {cause.service} do not say why it fails; read its logs")
 
 
 def _find_restarts(report: Report) -> Iterator[Gap]:
