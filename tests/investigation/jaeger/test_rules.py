@@ -6,8 +6,21 @@ import numpy as np
 import pytest
 
 from sightline_investigation.degradations import Activity, Grid
-from sightline_investigation.model import Cause, Change, Event, Impact, Question, Report, Requests, Symptom, Window
+from sightline_investigation.model import (
+    Cause,
+    Change,
+    ChangeEvent,
+    Event,
+    ExampleSpan,
+    Impact,
+    Question,
+    Report,
+    Requests,
+    Symptom,
+    Window,
+)
 from sightline_investigation.sources.jaeger.claims import Sample, limit_claims
+from sightline_investigation.sources.jaeger.onsets import correct_onsets
 from sightline_investigation.sources.jaeger.searches import Searched, choose_limit
 from sightline_investigation.sources.jaeger.slices import list_strata, slice_episodes, slice_evenly
 from sightline_investigation.sources.jaeger.weights import TracedRequest, weigh_traces
@@ -77,7 +90,7 @@ def test_the_slices_cover_an_old_episode_and_its_baseline_within_the_budget(budg
     assert len(slices) <= budget
     assert (min(part.start for part in slices), max(part.end for part in slices)) == (15 * MINUTE, 26 * MINUTE)
     assert sum(part.seconds for part in slices) == pytest.approx(11 * 60)
-    assert [part.start // MINUTE for part in list_strata(slices, history, None)] == [15, 20, 25]
+    assert [part.start // MINUTE for part in list_strata(slices, history, None)] == [15, 19, 20, 25]
 
 
 @pytest.mark.parametrize(("start", "first", "last"), [(None, 270, 300), (100, 90, 120), (295, 285, 300)])
@@ -120,13 +133,14 @@ def test_the_traces_of_a_quiet_callee_do_not_distort_its_caller():
     assert sorted(set(weights.values())) == [1, 10]
 
 
-def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", incomplete=()):
+def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", incomplete=(), error="no", nearby=()):
     change = Change("pay", signal, "failed", 0, 0.5, "ratio", 9)
-    cause = Cause("pay", "Errors in pay", 9, (change,), confidence="likely", share=1, measure="errors")
+    example = ExampleSpan("a", "b", "pay", "POST /", 0, 5, error)
+    cause = Cause("pay", "Errors in pay", 9, (change,), ("web", "pay"), trace=example, confidence="likely", share=1)
     symptom = Symptom("errors", "failed requests of web", 0, 0.5, "ratio", 0, service="web")
     report = Report(verdict, "", WINDOW, BASELINE, impact=(Impact("web", None, Requests(2, 1, 1, 5)),))
     if verdict == "cause":
-        report = replace(report, causes=(cause,), symptoms=(symptom,))
+        report = replace(report, causes=(cause,), symptoms=(symptom,), nearby_changes=nearby)
     sample = Sample(searched, traced, counters, weigh_traces(counters, traced, [WINDOW]), incomplete)
     return limit_claims(report, Question(("web",)), sample)
 
@@ -137,12 +151,13 @@ UNREAD = Searched(50, unread=3, problem="no response from Jaeger")
 @pytest.mark.parametrize(
     ("good", "failed", "searched", "confidence", "gap"),
     [
-        (108, 12, Searched(50, 9), "likely", "a sample of 120 of the 1,200 requests"),
+        (216, 24, Searched(50, 9), "likely", "a sample of 240 of the 1,200 requests"),
+        (108, 12, Searched(50, 9), "possible", "the sample shows the fault in only 12 requests"),
         (108, 120, Searched(50), "likely", "a sample of 228"),
         (120, 0, Searched(50, 9), None, "counts 120 failed requests of web, but the sample of 120 has none"),
         (0, 0, Searched(50), None, "counts 1,200 requests of web, but Jaeger has given none"),
         (597, 3, Searched(50), "possible", "are 10 % in Prometheus, but 0.5 % in the traces"),
-        (108, 12, UNREAD, "possible", "3 of 50 searches were not read: no response from Jaeger"),
+        (216, 24, UNREAD, "possible", "3 of 50 searches were not read: no response from Jaeger"),
     ],
 )
 def test_a_cause_needs_traces_that_show_what_prometheus_counts(good, failed, searched, confidence, gap):
@@ -152,6 +167,30 @@ def test_a_cause_needs_traces_that_show_what_prometheus_counts(good, failed, sea
     assert any(gap in row.reason for row in report.missing)
     assert (report.symptoms[0].before, report.symptoms[0].after) == (0, pytest.approx(0.1))
     assert (report.impact[0].after.count, report.impact[0].after.errors) == (1200, 120)
+
+
+@pytest.mark.parametrize(
+    ("options", "confidence"),
+    [
+        ({}, "likely"),
+        ({"error": ""}, "possible"),
+        ({"nearby": [ChangeEvent("restart", WINDOW.start - 4000, "web")]}, "possible"),
+        ({"nearby": [ChangeEvent("restart", WINDOW.start - 2 * MINUTE, "web")]}, "likely"),
+        ({"nearby": [ChangeEvent("restart", WINDOW.start, "mail")]}, "likely"),
+        ({"counters": [counter([100] * 72, [0] * 72)]}, "possible"),
+    ],
+)
+def test_a_cause_is_not_likely_if_what_jaeger_lacks_could_contradict_it(options, confidence):
+    report = claim(requests(216, 24), **{"counters": [outage()], **options})
+    assert report.causes[0].confidence == confidence
+
+
+@pytest.mark.parametrize(("first_failure_ms", "shift_ms"), [(None, 0), (7500, 7000), (50_000, 20_000)])
+def test_the_first_bad_trace_moves_an_onset_by_at_most_a_scrape(first_failure_ms, shift_ms):
+    counters = [replace(outage(), lead_ms=20_000)]
+    traced = requests(0, 1, WINDOW.start + first_failure_ms) if first_failure_ms else []
+    (episode,) = correct_onsets(find_history(counters, WINDOW.end), counters, [*requests(5, 0), *traced]).episodes
+    assert episode.start == WINDOW.start + shift_ms
 
 
 def test_without_counters_the_figures_are_called_sampled():
