@@ -34,8 +34,8 @@ from sightline_investigation.model import Question, Report
 from sightline_investigation.sources import files
 from sightline_investigation.sources.files.loader import load
 from sightline_investigation.sources.jaeger.investigation import ARRIVAL_MS, investigate
+from sightline_investigation.sources.jaeger.stack import Stack, open_stack
 from sightline_investigation.sources.prometheus.slos import read_symptom
-from sightline_investigation.sources.stack import Stack, open_stack
 from sightline_investigation.spans import analysis
 from sightline_investigation.spans.duckdb_tables import open_scratch
 from sightline_investigation.watch import incidents

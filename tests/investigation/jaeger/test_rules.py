@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 from sightline_investigation.degradations import Activity, Grid
+from sightline_investigation.history import Periods
 from sightline_investigation.model import (
     Cause,
     Change,
@@ -142,7 +143,7 @@ def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", 
     if verdict == "cause":
         report = replace(report, causes=(cause,), symptoms=(symptom,), nearby_changes=nearby)
     sample = Sample(searched, traced, counters, weigh_traces(counters, traced, [WINDOW]), incomplete)
-    return limit_claims(report, Question(("web",)), sample)
+    return limit_claims(report, Question(("web",)), sample, Periods(0, WINDOW))
 
 
 UNREAD = Searched(50, unread=3, problem="no response from Jaeger")
@@ -155,7 +156,7 @@ UNREAD = Searched(50, unread=3, problem="no response from Jaeger")
         (108, 12, Searched(50, 9), "possible", "the sample shows the fault in only 12 requests"),
         (108, 120, Searched(50), "likely", "a sample of 228"),
         (120, 0, Searched(50, 9), None, "counts 120 failed requests of web, but the sample of 120 has none"),
-        (0, 0, Searched(50), None, "counts 1,200 requests of web, but Jaeger has given none"),
+        (0, 0, Searched(50), None, "counts 1,200 requests of web, but none was read from Jaeger"),
         (597, 3, Searched(50), "possible", "are 10 % in Prometheus, but 0.5 % in the traces"),
         (216, 24, UNREAD, "possible", "3 of 50 searches were not read: no response from Jaeger"),
     ],
@@ -185,7 +186,9 @@ def test_a_cause_is_not_likely_if_what_jaeger_lacks_could_contradict_it(options,
     assert report.causes[0].confidence == confidence
 
 
-@pytest.mark.parametrize(("first_failure_ms", "shift_ms"), [(None, 0), (7500, 7000), (50_000, 20_000)])
+@pytest.mark.parametrize(
+    ("first_failure_ms", "shift_ms"), [(None, 10_000), (7500, 7000), (50_000, 10_000), (-8000, -8000)]
+)
 def test_the_first_bad_trace_moves_an_onset_by_at_most_a_scrape(first_failure_ms, shift_ms):
     counters = [replace(outage(), lead_ms=20_000)]
     traced = requests(0, 1, WINDOW.start + first_failure_ms) if first_failure_ms else []

@@ -13,7 +13,7 @@ from werkzeug import Response
 from sightline_core.project.discovery import find_project
 from sightline_investigation.model import Question
 from sightline_investigation.sources.jaeger.questions import answer
-from sightline_investigation.sources.stack import open_stack
+from sightline_investigation.sources.jaeger.stack import open_stack
 from sightline_investigation.watch.model import State
 from sightline_investigation.watch.watcher import follow_alertmanager
 from tests.investigation.jaeger.recorded import RecordedJaeger, count_requests, find_times, list_traces, read_recording
@@ -180,7 +180,8 @@ def test_suppressed_and_foreign_alerts_bring_no_message_and_no_data_is_no_recove
         )
     )
     world.send(PAGE)
-    assert (world.poll(), world.jaeger.requests) == ([], [])
+    assert world.poll() == []
+    assert {request.path for request in world.jaeger.requests} == {"/api/v3/services"}
 
     world.send({"alertname": "Maintenance"}, has_ended=True)
     world.replicas[0].until(
@@ -192,6 +193,7 @@ def test_suppressed_and_foreign_alerts_bring_no_message_and_no_data_is_no_recove
     (opened,) = world.poll()
     assert opened.title.startswith("No cause found for storefront")
     assert "Jaeger refused a query: status 503: no healthy upstream" in opened.text
+    assert opened.summary.impact.startswith("Bad events of storefront-buying rose from 0 % to ")
 
     world.send(PAGE, has_ended=True)
     assert world.poll() == []
@@ -223,3 +225,7 @@ def test_the_commands_use_the_servers_of_the_project(world):
         "FAIL alertmanager: no response from Alertmanager",
     ):
         assert line in lines
+    world.jaeger.stop()
+    world.poll()
+    world.jaeger.start()
+    assert "no response from Jaeger: Connection refused; pages get no cause" in world.watcher.monitors.problem

@@ -186,6 +186,7 @@ def test_a_slow_chat_holds_up_neither_others_nor_polls_and_its_answer_is_awaited
         update=lambda now: polls.append(now) or [],
         tracker=SimpleNamespace(state=state),
         monitors=SimpleNamespace(problem=None),
+        transport=None,
     )
     folder = StateFolder(tmp_path, lambda _: None)
     with SlowChat() as slow, MockServer(lambda _: Response()) as healthy:

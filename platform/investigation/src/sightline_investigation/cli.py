@@ -42,7 +42,7 @@ _STATE = Path(".run/watch")
 @click.option("--baseline-files", type=_FILES, metavar="DIR", help="Add these healthy files to the baseline.")
 @click.option("--jaeger", metavar="URL", help="Read the traces of this Jaeger. Default: that of sightline.yaml.")
 @click.option("--source", type=click.Choice(["local", "datadog"]),
-              help="Default: datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
+              help="Default: the project's Jaeger, else datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
 @click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),
               help="Default: text. markdown has a timeline.")  # fmt: skip
 @click.option("--json", "as_json", is_flag=True, help="Print JSON; with --watch, one line for each message.")
@@ -193,7 +193,7 @@ def _ask_jaeger(
     url: str | None, question: Question, slo: str | None, now_ms: int, choice: Choice
 ) -> tuple[str, str, Report]:
     from sightline_investigation.sources.jaeger.questions import answer
-    from sightline_investigation.sources.stack import open_stack
+    from sightline_investigation.sources.jaeger.stack import open_stack
 
     stack = open_stack(choice.project, choice.require_one(), url)
     report = answer(stack, replace(question, env=stack.env or question.env), slo, now_ms)

@@ -8,10 +8,10 @@ from dataclasses import dataclass, field, replace
 from sightline_core.errors import SightlineError
 from sightline_datadog.monitor_groups import GroupState
 from sightline_investigation.alert_groups import Alert
+from sightline_investigation.sources.jaeger.pages import has_tag, list_keys, list_pages, name_group, to_monitor_id
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.prometheus.alertmanager import Listing, list_all
-from sightline_investigation.sources.prometheus.pages import has_tag, list_keys, list_pages, name_group, to_monitor_id
 from sightline_investigation.sources.prometheus.slos import find_key
-from sightline_investigation.sources.stack import Stack
 from sightline_investigation.watch.model import OK, Key, State
 from sightline_slo.backends.prometheus.expressions import BURN
 
@@ -64,7 +64,9 @@ class AlertmanagerPages:
                 states.setdefault((group.monitor_id, group.group), group)
         listed_at = self._listed_at | dict.fromkeys(self._alerts, now)
         self._listed_at = {key: at for key, at in listed_at.items() if key in states}
-        self.problem = f"{'; '.join(dict.fromkeys(problems))}; no incident ends meanwhile" if problems else None
+        if problems:
+            problems.append("no incident ends meanwhile")
+        self.problem = "; ".join(dict.fromkeys([*problems, *_check_jaegers(self.stacks)])) or None
         return states
 
     def describe(self, states: Sequence[GroupState], now: int) -> Iterator[Alert]:
@@ -90,6 +92,15 @@ class AlertmanagerPages:
         for slo in stack.slos if rules else ():
             name = slo.key if stack.is_alone else f"{slo.key} in {stack.name}"
             yield _build_state(to_monitor_id(name), name, "*", OK if rules and slo.key in rules.measured else _NO_DATA)
+
+
+def _check_jaegers(stacks: Sequence[Stack]) -> Iterator[str]:
+    """Yield the problems that would otherwise show only with the next page."""
+    for stack in stacks:
+        try:
+            stack.jaeger.list_services()
+        except SightlineError as error:
+            yield f"{error.describe()}; pages get no cause meanwhile"
 
 
 def _read_rules(stack: Stack, now: int) -> _Rules:

@@ -28,8 +28,8 @@ from sightline_datadog.ownership import tag_value
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
+from sightline_investigation.sources.jaeger.stack import Stack, open_stack
 from sightline_investigation.sources.prometheus.alertmanager import NAME_ALERTMANAGER
-from sightline_investigation.sources.stack import Stack, open_stack
 from sightline_investigation.watch.incidents import describe_error
 from sightline_investigation.watch.messages import format_body
 from sightline_investigation.watch.model import Message, State
@@ -174,6 +174,8 @@ class Loop:
     def _report(self, problem: str) -> None:
         if problem and problem != self._problem:
             self.folder.warn(problem)
+        elif self._problem and not problem:
+            self.watcher.note("the problem of the last warning has ended")
         self._problem = problem
 
 

@@ -18,9 +18,9 @@ from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.investigation import add_context, explain
 from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.jaeger import investigation as jaeger
+from sightline_investigation.sources.jaeger.pages import list_keys
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.local import resolve_links
-from sightline_investigation.sources.prometheus.pages import list_keys
-from sightline_investigation.sources.stack import Stack
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,12 +105,19 @@ class JaegerSource:
         """Group alerts by their cause.
 
         Raises:
-            SightlineError: Jaeger does not answer.
+            SightlineError: Jaeger does not answer, and Prometheus tells no impact either.
         """
         stack = next((stack for stack in self.stacks if stack.env == env), None)
         if stack is None:
             raise SightlineError(f"the environment `{env}` is no longer watched")
-        return jaeger.explain(stack, alerts, now, list_keys(stack, alerts))
+        slos = list_keys(stack, alerts)
+        try:
+            return jaeger.explain(stack, alerts, now, slos)
+        except SightlineError as error:
+            report = jaeger.count_impact(stack, alerts, now, slos, error.describe())
+            if report is None:
+                raise
+            return [Group(tuple(range(len(alerts))), report)]
 
     def complete(self, report: Report) -> Report:
         """Return the report, which is complete."""

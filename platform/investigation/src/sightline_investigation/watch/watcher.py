@@ -14,8 +14,8 @@ from sightline_investigation.alert_groups import Alert
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.sources.datadog.api import TIMEOUT_S
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.local import TIMEOUT_S as LOCAL_TIMEOUT_S
-from sightline_investigation.sources.stack import Stack
 from sightline_investigation.watch.alertmanager_pages import AlertmanagerPages
 from sightline_investigation.watch.incidents import Tracker
 from sightline_investigation.watch.model import Key, Message, State

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from sightline_core.quantities import count_of
 from sightline_investigation.actions import add_action
-from sightline_investigation.history import subtract
+from sightline_investigation.history import Periods, subtract
 from sightline_investigation.model import Cause, Gap, Impact, Question, Report, Requests, Symptom, Window
 from sightline_investigation.output.phrases import format_value
 from sightline_investigation.ranking import MIN_SCORE, decide
@@ -26,6 +26,7 @@ _MIN_COMPLETE = 0.8
 _MAX_INCOMPLETE = 0.1
 _MIN_SEEN = 20
 _NEAR_MS = 30_000
+_COUNTED_MS = 300_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,11 +65,13 @@ class _Measured(NamedTuple):
         return len(self.seen) < _MIN_COMPLETE * self.after.total
 
 
-def limit_claims(report: Report, question: Question, sample: Sample) -> Report:
+def limit_claims(report: Report, question: Question, sample: Sample, periods: Periods) -> Report:
     """Return a report without the causes that the sample cannot show, and without `likely` if it may be distorted."""
     lead_ms = max((counter.lead_ms for counter in sample.counters), default=0)
-    unhealthy = [Window(part.start - lead_ms, part.end) for part in (*report.left_out, report.window)]
-    healthy = subtract(report.baseline, unhealthy) if report.baseline else []
+    unhealthy = [Window(part.start - lead_ms, part.end) for part in (*periods.left_out, report.window)]
+    # Jaeger may have lost the healthy time, as its memory store does in a restart.
+    baseline = report.baseline or Window(max(periods.since, report.window.start - _COUNTED_MS), report.window.start)
+    healthy = subtract(baseline, unhealthy)
     measured = [
         _Measured(
             row, row.count(healthy), row.count([report.window]), list_counted(row, sample.requests, report.window)
@@ -114,8 +117,8 @@ def _find_blindness(measured: Sequence[_Measured], question: Question, sample: S
     busy = [row for row in measured if row.after.total >= MIN_REQUESTS]
     if busy and not any(row.seen for row in measured):
         counted = f"{busy[0].after.total:,.0f} requests of {busy[0].counter.service}"
-        yield Gap("traces", f"Prometheus counts {counted}, but Jaeger has given none; they may still be on their way")
         yield from _find_unread(sample.searched)
+        yield Gap("traces", f"Prometheus counts {counted}, but none was read from Jaeger")
         return
     asked = [row for row in measured if row.has_risen and row.counter.measure == (question.symptom or "errors")]
     if asked and not any(row.seen_bad for row in asked) and any(row.is_sample for row in asked):
@@ -127,7 +130,12 @@ def _find_blindness(measured: Sequence[_Measured], question: Question, sample: S
 
 def _find_unread(searched: Searched) -> Iterator[Gap]:
     if searched.unread:
-        yield Gap("Jaeger", f"{searched.unread} of {searched.count} searches were not read: {searched.problem}")
+        part = (
+            "nothing was"
+            if searched.unread == searched.count
+            else f"{searched.unread} of {searched.count} searches were not"
+        )
+        yield Gap("Jaeger", f"{part} read: {searched.problem}")
 
 
 def _find_distortion(row: _Measured, sample: Sample) -> Iterator[Gap]:
@@ -212,7 +220,7 @@ def _choose_symptoms(traced: Sequence[Symptom], risen: Sequence[_Measured], ques
 def _choose_impact(report: Report, measured: Sequence[_Measured]) -> tuple[Impact, ...]:
     """Return the requests that Prometheus counts, else those of the traces. Charts of slices would have holes."""
     counted = [
-        Impact(counter.service, _to_requests(before) if before.seconds else None, _to_requests(after))
+        Impact(counter.service, _to_requests(before) if before.total else None, _to_requests(after))
         for counter, before, after, _ in measured
         if counter.measure == "errors"
     ]

@@ -8,6 +8,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.quantities import join_names
 from sightline_core.suggestions import suggestion
 from sightline_investigation.alert_groups import Alert, Group, ask_about, explain_alerts, group_by_episode, place_groups
+from sightline_investigation.episode_choice import list_candidates
 from sightline_investigation.history import History
 from sightline_investigation.model import Gap, Question, Report, Window
 from sightline_investigation.output.phrases import format_time
@@ -17,14 +18,15 @@ from sightline_investigation.sources.jaeger.searches import (
     MAX_SEARCHES,
     MAX_SERVICES,
     Search,
+    Searched,
     find_entries,
     load_slices,
 )
 from sightline_investigation.sources.jaeger.slices import list_strata, slice_episodes, slice_evenly
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.jaeger.weights import TracedRequest, weigh_traces
 from sightline_investigation.sources.prometheus.counters import Counter, find_history, read_counters
 from sightline_investigation.sources.prometheus.slos import name_service
-from sightline_investigation.sources.stack import Stack
 from sightline_investigation.spans.activity import read_history
 from sightline_investigation.spans.analysis import Past, compare, write_report
 from sightline_investigation.spans.comparison import Comparison
@@ -74,6 +76,21 @@ def explain(stack: Stack, alerts: Sequence[Alert], now: int, slos: Collection[st
     return groups
 
 
+def count_impact(stack: Stack, alerts: Sequence[Alert], now: int, slos: Collection[str], why: str) -> Report | None:
+    """Return what Prometheus says about alerts whose traces cannot be read; None if that is nothing."""
+    question = ask_about(alerts, stack.env)
+    try:
+        counters, history = _read_counters(stack, question, question.services, slos, end=now - ARRIVAL_MS, now=now)
+    except SightlineError:
+        return None
+    episodes = list_candidates(history, question) if history else []
+    if history is None or not episodes:
+        return None
+    periods = history.frame_episodes(question, episodes[:1])
+    report = Report("unknown", stack.env, periods.window, None, periods.onset)
+    return limit_claims(report, question, Sample(Searched(1, unread=1, problem=why), counters=counters), periods)
+
+
 @dataclass(frozen=True, slots=True)
 class _Analysis:
     stack: Stack
@@ -86,7 +103,9 @@ class _Analysis:
 
     def write_report(self, question: Question) -> Report:
         if question not in self.reports:
-            report = limit_claims(write_report(self.comparison, question), question, self.sample)
+            report = limit_claims(
+                write_report(self.comparison, question), question, self.sample, self.comparison.periods
+            )
             link = self.stack.jaeger.link
             causes = (
                 replace(cause, trace=cause.trace and replace(cause.trace, link=link(cause.trace)), charts=())

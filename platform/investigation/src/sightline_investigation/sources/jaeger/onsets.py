@@ -11,15 +11,39 @@ from sightline_investigation.sources.prometheus.counters import Counter
 
 def correct_onsets(history: History, counters: Sequence[Counter], requests: Sequence[TracedRequest]) -> History:
     """Return a history whose episodes begin with their first bad trace, as far as the counters allow that."""
-    episodes = (_correct(episode, counters, requests) for episode in history.episodes)
+    lead_ms = counters[0].lead_ms
+    episodes = []
+    for episode in history.episodes:
+        symptoms = _list_symptoms(episode)
+        follows_another = any(
+            other.start < episode.start < other.end + 2 * lead_ms and symptoms & _list_symptoms(other)
+            for other in history.episodes
+        )
+        # The first failures are often counted late, because a rate leaves out the first sample of a new series.
+        time = Window(episode.start - (0 if follows_another else lead_ms), episode.end)
+        own = [counter for counter in counters if (counter.service, counter.measure) in symptoms]
+        starts = [_find_first_bad(counter, list_counted(counter, requests, time), episode.start) for counter in own]
+        shift = _choose_shift(min(filter(None, starts), default=episode.end) - episode.start, lead_ms) if own else 0
+        episodes.append(replace(episode, earliest=episode.earliest + shift, start=episode.start + shift))
     return replace(history, episodes=tuple(sorted(episodes, key=lambda episode: episode.start)))
 
 
-def _correct(episode: Episode, counters: Sequence[Counter], requests: Sequence[TracedRequest]) -> Episode:
-    symptoms = {(row.service, row.kind) for row in episode.degradations}
-    time = Window(episode.start, episode.end)
-    own = (counter for counter in counters if (counter.service, counter.measure) in symptoms)
-    starts = [row.at for counter in own for row in list_bad(counter, list_counted(counter, requests, time))]
-    # Whole seconds, so that the first bad request is in the window.
-    shift = min(min(starts, default=episode.start) // 1000 * 1000 - episode.start, counters[0].lead_ms)
-    return replace(episode, earliest=episode.earliest + shift, start=episode.start + shift)
+def _list_symptoms(episode: Episode) -> set[tuple[str, str]]:
+    return {(row.service, row.kind) for row in episode.degradations}
+
+
+def _find_first_bad(counter: Counter, requests: Sequence[TracedRequest], start: int) -> int | None:
+    """Return when the bad requests begin. Before `start`, a few among many good ones are the usual noise."""
+    bad = [row.at for row in list_bad(counter, requests)]
+    for first in bad:
+        if first >= start:
+            return first
+        share = sum(first <= at < start for at in bad) / sum(first <= row.at < start for row in requests)
+        if 2 * share >= len(bad) / len(requests):
+            return first
+    return None
+
+
+def _choose_shift(distance_ms: int, lead_ms: int) -> int:
+    """Return whole seconds. If the sample has no bad request near the onset, the counters are half their lead early."""
+    return (distance_ms if distance_ms <= lead_ms else lead_ms // 2) // 1000 * 1000

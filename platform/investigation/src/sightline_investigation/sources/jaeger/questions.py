@@ -7,10 +7,10 @@ from sightline_core.suggestions import suggestion
 from sightline_investigation.alert_groups import Alert, ask_about
 from sightline_investigation.model import Gap, Question, Report
 from sightline_investigation.sources.jaeger.investigation import investigate
+from sightline_investigation.sources.jaeger.pages import list_keys, list_pages
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.prometheus.alertmanager import list_all
-from sightline_investigation.sources.prometheus.pages import list_keys, list_pages
 from sightline_investigation.sources.prometheus.slos import read_symptom
-from sightline_investigation.sources.stack import Stack
 
 
 def answer(stack: Stack, question: Question, key: str | None, now: int) -> Report:

@@ -6,9 +6,9 @@ from typing import NamedTuple
 
 from sightline_core.lookup_indexes import group_by
 from sightline_investigation.alert_groups import Alert, Symptom
+from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.prometheus.alertmanager import FiringAlert
 from sightline_investigation.sources.prometheus.slos import ID_LABELS, find_key, is_page, read_symptom
-from sightline_investigation.sources.stack import Stack
 
 _OF_WINDOWS = frozenset({"window", "long_window", "short_window", "sloth_window", "alertstate", "__name__"})
 _SERVICE_LABELS = ("service_name", "service", "job")
