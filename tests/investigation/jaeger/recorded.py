@@ -28,7 +28,7 @@ class Trace(NamedTuple):
 
     @property
     def has_failed(self):
-        return any(span.get("status", {}).get("code") == 2 and "parentSpanId" not in span for _, span in self.spans)
+        return any(span.get("kind") == 2 and span.get("status", {}).get("code") == 2 for _, span in self.spans)
 
 
 def read_recording(shift_ms=0):

@@ -135,9 +135,13 @@ def test_the_traces_of_a_quiet_callee_do_not_distort_its_caller():
 
 
 def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", incomplete=(), error="no", nearby=()):
-    change = Change("pay", signal, "failed", 0, 0.5, "ratio", 9)
+    change = Change("pay", "errors", "failed", 0, 0.5, "ratio", 9)
+    if signal == "traffic":
+        change = Change("web", signal, "requests", 10, 0.1, "per_second", 5)
     example = ExampleSpan("a", "b", "pay", "POST /", 0, 5, error)
-    cause = Cause("pay", "Errors in pay", 9, (change,), ("web", "pay"), trace=example, confidence="likely", share=1)
+    cause = Cause(
+        change.service, "Errors in pay", 9, (change,), ("web", "pay"), trace=example, confidence="likely", share=1
+    )
     symptom = Symptom("errors", "failed requests of web", 0, 0.5, "ratio", 0, service="web")
     report = Report(verdict, "", WINDOW, BASELINE, impact=(Impact("web", None, Requests(2, 1, 1, 5)),))
     if verdict == "cause":
@@ -202,8 +206,12 @@ def test_without_counters_the_figures_are_called_sampled():
     assert [gap.signal for gap in report.missing] == ["traces", "impact", "logs, CPU and memory"]
 
 
-def test_searches_that_failed_are_no_silence():
-    assert claim(requests(5, 0), [], UNREAD, signal="traffic").causes == ()
+@pytest.mark.parametrize(
+    ("last_hits", "searched", "verdict"), [(1, READ, "cause"), (1, UNREAD, "unknown"), (100, READ, "unknown")]
+)
+def test_traces_that_are_missing_are_no_silence(last_hits, searched, verdict):
+    counters = [counter([100] * 60 + [last_hits] * 12, [0] * 72)]
+    assert claim(requests(12, 0), counters, searched, signal="traffic").verdict == verdict
 
 
 @pytest.mark.parametrize(

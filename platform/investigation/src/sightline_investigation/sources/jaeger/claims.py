@@ -24,9 +24,9 @@ _FAR = 2
 _MIN_COMPLETE = 0.8
 """Traces that have this share of the counted requests are no sample."""
 _MAX_INCOMPLETE = 0.1
-_MIN_SEEN = 20
+_MIN_SEEN = 20  # as many as the analysis needs to call a callee healthy
 _NEAR_MS = 30_000
-_COUNTED_MS = 300_000
+_COUNTED_MS = 300_000  # of a baseline that only Prometheus has
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +57,11 @@ class _Measured(NamedTuple):
         return score_shares(usual.bad, usual.total, after.bad, after.total) >= MIN_SCORE
 
     @property
+    def is_served(self) -> bool:
+        """Whether at least half of the usual requests are counted."""
+        return 2 * self.after.total * self.before.seconds >= self.before.total * self.after.seconds > 0
+
+    @property
     def seen_bad(self) -> list[TracedRequest]:
         return list_bad(self.counter, self.seen)
 
@@ -84,15 +89,14 @@ def limit_claims(report: Report, question: Question, sample: Sample, periods: Pe
     doubts = [*_find_unread(sample.searched), *(gap for row in risen for gap in _find_distortion(row, sample))]
     if report.causes:
         doubts += [*_find_small_sample(measured), *_find_silent_errors(report.causes[0]), *_find_restarts(report)]
-    causes = () if blind else report.causes
-    if sample.searched.unread:
-        causes = tuple(cause for cause in causes if cause.changes[0].signal != "traffic")
+    causes = () if blind else tuple(cause for cause in report.causes if not _is_hole(cause, measured, sample))
     if doubts and not blind:
         causes = tuple(add_action(replace(cause, confidence="possible")) for cause in causes)
     gaps = [*blind, *(() if blind else doubts), *_find_arriving(report, sample)]
     if report.verdict == "unchanged":
         gaps += [Gap("cause", f"{row.counter.subject} rose, and the traces do not show why") for row in risen]
     if report.causes and not causes:
+        gaps = gaps or [Gap("traces", "they have stopped, but Prometheus still counts requests")]
         timeline = tuple(event for event in report.timeline if event.kind != "error")
         symptoms = tuple(replace(symptom, unexplained=1) for symptom in report.symptoms)
         report = replace(report, affected=(), timeline=timeline, symptoms=symptoms)
@@ -105,6 +109,17 @@ def limit_claims(report: Report, question: Question, sample: Sample, periods: Pe
         impact=_choose_impact(report, measured),
         missing=(*gaps, *known, *_describe_sample(measured, sample), _NOT_READ),
     )
+
+
+def _is_hole(cause: Cause, measured: Sequence[_Measured], sample: Sample) -> bool:
+    """Whether a change of traffic may only be that of the traces that were read."""
+    change = cause.changes[0]
+    if change.signal != "traffic":
+        return False
+    if sample.searched.unread:
+        return True
+    has_fallen = change.unit == "per_second" and change.after < (change.before or 0)
+    return has_fallen and any(row.is_served for row in measured if row.counter.service == cause.service)
 
 
 def _is_of_rate(gap: Gap) -> bool:
@@ -130,11 +145,9 @@ def _find_blindness(measured: Sequence[_Measured], question: Question, sample: S
 
 def _find_unread(searched: Searched) -> Iterator[Gap]:
     if searched.unread:
-        part = (
-            "nothing was"
-            if searched.unread == searched.count
-            else f"{searched.unread} of {searched.count} searches were not"
-        )
+        part = f"{searched.unread} of {searched.count} searches were not"
+        if searched.unread == searched.count:
+            part = "nothing was"
         yield Gap("Jaeger", f"{part} read: {searched.problem}")
 
 
