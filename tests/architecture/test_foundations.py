@@ -39,7 +39,7 @@ FOUNDATIONS = {
         r"""\(\?<=:?//\)|["']:?//\[\^/(\\s|\?#)?\][*+]@|netloc\.rpartition\("@"\)""",
         {
             "sightline_core.outputs.urls",
-            "sightline_slo.status.prometheus_api",  # sends the login as a header
+            "sightline_slo.status.server_connection",  # sends the login as a header
         },
     ),
     "a conditional instead of a product": (r"""["'\]] \* (bool\(|any\(|\(not |\(\S+ (==|!=|<|>|in|is) )""", set()),

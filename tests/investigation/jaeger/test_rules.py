@@ -12,7 +12,6 @@ from sightline_investigation.model import (
     Change,
     ChangeEvent,
     Event,
-    ExampleSpan,
     Impact,
     Question,
     Report,
@@ -57,8 +56,11 @@ def outage(sli="{otel: {}}"):
     return counter([100] * 72, [0] * 60 + [10] * 12, sli)
 
 
-def requests(good, failed, at=WINDOW.start, service="web", ms=5):
-    return [TracedRequest(at + number, service, "GET /", at, ms, number >= good) for number in range(good + failed)]
+def requests(good, failed, at=WINDOW.start, *, service="web", ms=5, has_text=True):
+    return [
+        TracedRequest(at + number, service, "GET /", at, ms, number >= good, has_text)
+        for number in range(good + failed)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -134,14 +136,11 @@ def test_the_traces_of_a_quiet_callee_do_not_distort_its_caller():
     assert sorted(set(weights.values())) == [1, 10]
 
 
-def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", incomplete=(), error="no", nearby=()):
+def claim(traced, counters, searched=READ, *, verdict="cause", signal="errors", incomplete=(), nearby=()):
     change = Change("pay", "errors", "failed", 0, 0.5, "ratio", 9)
     if signal == "traffic":
         change = Change("web", signal, "requests", 10, 0.1, "per_second", 5)
-    example = ExampleSpan("a", "b", "pay", "POST /", 0, 5, error)
-    cause = Cause(
-        change.service, "Errors in pay", 9, (change,), ("web", "pay"), trace=example, confidence="likely", share=1
-    )
+    cause = Cause(change.service, "Errors in pay", 9, (change,), ("web", "pay"), confidence="likely", share=1)
     symptom = Symptom("errors", "failed requests of web", 0, 0.5, "ratio", 0, service="web")
     report = Report(verdict, "", WINDOW, BASELINE, impact=(Impact("web", None, Requests(2, 1, 1, 5)),))
     if verdict == "cause":
@@ -178,7 +177,7 @@ def test_a_cause_needs_traces_that_show_what_prometheus_counts(good, failed, sea
     ("options", "confidence"),
     [
         ({}, "likely"),
-        ({"error": ""}, "possible"),
+        ({"traced": [*requests(216, 24), *requests(0, 24, service="pay", has_text=False)]}, "possible"),
         ({"nearby": [ChangeEvent("restart", WINDOW.start - 4000, "web")]}, "possible"),
         ({"nearby": [ChangeEvent("restart", WINDOW.start - 2 * MINUTE, "web")]}, "likely"),
         ({"nearby": [ChangeEvent("restart", WINDOW.start, "mail")]}, "likely"),
@@ -186,7 +185,7 @@ def test_a_cause_needs_traces_that_show_what_prometheus_counts(good, failed, sea
     ],
 )
 def test_a_cause_is_not_likely_if_what_jaeger_lacks_could_contradict_it(options, confidence):
-    report = claim(requests(216, 24), **{"counters": [outage()], **options})
+    report = claim(**{"traced": requests(216, 24), "counters": [outage()], **options})
     assert report.causes[0].confidence == confidence
 
 

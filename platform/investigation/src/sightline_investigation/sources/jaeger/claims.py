@@ -88,7 +88,7 @@ def limit_claims(report: Report, question: Question, sample: Sample, periods: Pe
     blind = list(_find_blindness(measured, question, sample))
     doubts = [*_find_unread(sample.searched), *(gap for row in risen for gap in _find_distortion(row, sample))]
     if report.causes:
-        doubts += [*_find_small_sample(measured), *_find_silent_errors(report.causes[0]), *_find_restarts(report)]
+        doubts += [*_find_small_sample(measured), *_find_silent_errors(report, sample), *_find_restarts(report)]
     causes = () if blind else tuple(cause for cause in report.causes if not _is_hole(cause, measured, sample))
     if doubts and not blind:
         causes = tuple(add_action(replace(cause, confidence="possible")) for cause in causes)
@@ -175,10 +175,14 @@ def _find_small_sample(measured: Sequence[_Measured]) -> Iterator[Gap]:
         yield Gap("traces", f"the sample shows the fault in only {count_of(seen, 'request')}")
 
 
-def _find_silent_errors(cause: Cause) -> Iterator[Gap]:
-    """Yield a gap for a service's own failures without a text. Few drivers trace a connection that fails."""
-    is_own = cause.kind == "service" and cause.changes[0].signal == "errors"
-    if is_own and not (cause.trace and cause.trace.error):
+def _find_silent_errors(report: Report, sample: Sample) -> Iterator[Gap]:
+    """Yield a gap if most of a service's own failures have no text. Few drivers trace a connection that fails."""
+    cause = report.causes[0]
+    if cause.kind != "service" or cause.changes[0].signal != "errors":
+        return
+    during = (row for row in sample.requests if report.window.start <= row.at < report.window.end)
+    texts = [row.has_text for row in during if row.service == cause.service and row.has_failed]
+    if 2 * sum(texts) < len(texts):
         yield Gap("errors", f"the spans of {cause.service} do not say why it fails; read its logs")
 
 

@@ -32,14 +32,16 @@ from sightline_investigation.spans.analysis import Past, compare, write_report
 from sightline_investigation.spans.comparison import Comparison
 from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database, open_scratch
 from sightline_investigation.spans.periods import DEFAULT_WINDOW, choose_env
+from sightline_investigation.spans.sample import SPAN_ERROR
 
 ARRIVAL_MS = 15_000
 """The newest traces are left out, because exporters and collectors still hold parts of them."""
 _MAX_COUNTED = 10
 """Of a project with more services, only the counters of those in question are read."""
 _REQUESTS = f"""
-SELECT trace_lo, service, resource, start_ns // {MS}, duration_ns / {MS}, error OR coalesce(status_code, 0) >= 500
-FROM input_spans WHERE entry AND kind <> 'client' AND {IN_ENV} ORDER BY start_ns
+SELECT trace_lo, service, resource, start_ns // {MS}, duration_ns / {MS}, error OR coalesce(status_code, 0) >= 500,
+    bool_or(CASE WHEN error THEN {SPAN_ERROR} <> '' ELSE false END) OVER (PARTITION BY trace_lo, service)
+FROM input_spans WHERE {IN_ENV} QUALIFY entry AND kind <> 'client' ORDER BY start_ns
 """
 _INCOMPLETE = f"""
 SELECT min(start_ns) // {MS} FROM (FROM input_spans WHERE NOT entry AND {IN_ENV}) s

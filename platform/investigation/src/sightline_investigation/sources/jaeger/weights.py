@@ -11,7 +11,7 @@ _MIN_WEIGHT = 1.5
 
 
 class TracedRequest(NamedTuple):
-    """A request in Jaeger's traces."""
+    """A request in Jaeger's traces. It `has_text` if a span of its service in that trace describes an error."""
 
     trace: int
     service: str
@@ -19,6 +19,7 @@ class TracedRequest(NamedTuple):
     at: int
     duration_ms: float
     has_failed: bool
+    has_text: bool
 
 
 def list_counted(counter: Counter, requests: Sequence[TracedRequest], time: Window) -> list[TracedRequest]:
