@@ -302,7 +302,9 @@ def main() -> None:
     parser.add_argument("--hotrod", type=Path, help="a recording of benchmarks/hotrod")
     parser.add_argument("--night", type=Path, help="a recording of benchmarks/nights")
     parser.add_argument("--busy", type=Path, help="a recording of benchmarks/hotrod, whose traffic is multiplied")
-    parser.add_argument("--source", choices=["files", *POLICIES], action="append", help="of the night; default: each")
+    parser.add_argument(
+        "--source", choices=["files", *POLICIES], action="append", help="the night's source (default: all)"
+    )
     parser.add_argument("--verbose", action="store_true", help="print each answer")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as temporary:

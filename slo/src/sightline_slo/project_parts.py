@@ -1,14 +1,17 @@
 """Compiles the SLOs of a project's part with its options, so that every command sees the same ones."""
 
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+from sightline_core.diagnostics import Span
+from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_texts
 from sightline_core.project.model import Environment
 from sightline_core.project.spec import SlosSpec
 from sightline_slo.compiler import Compiled, Options, compile_specs
 from sightline_slo.files.specs import make_selector
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 
 
 def compile_slo_part(path: Path, spec: SlosSpec, env: Environment, root: Path) -> Compiled:
@@ -37,3 +40,21 @@ def compile_slo_part(path: Path, spec: SlosSpec, env: Environment, root: Path) -
     catalogue, findings, sources = read_tables([str(root / file) for file in spec.windows])
     result = compile_specs(texts, replace(options, catalogue=catalogue))
     return replace(result, findings=(*findings, *result.findings), sources={**sources, **result.sources})
+
+
+def compile_prometheus_slos(
+    env: Environment, root: Path, is_selected: Callable[[Span | None], bool] = lambda _span: True
+) -> list[Slo]:
+    """Return an environment's SLOs for Prometheus, of the selected places. An error elsewhere does not stop them.
+
+    Raises:
+        SightlineError: a file cannot be read, or a selected place has an error.
+    """
+    slos: list[Slo] = []
+    for part in env.parts:
+        if part.is_for_prometheus and isinstance(part.spec, SlosSpec):
+            result = compile_slo_part(part.path, part.spec, env, root)
+            if any(finding.is_error and is_selected(finding.span) for finding in result.findings):
+                raise SightlineError("the specs have errors", where=str(part.path), help="run `sightline check`")
+            slos += [slo for slo in result.slos if Backend.PROMETHEUS in slo.sli and is_selected(slo.places.slo)]
+    return slos

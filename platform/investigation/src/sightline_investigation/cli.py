@@ -40,9 +40,9 @@ _STATE = Path(".run/watch")
 @click.option("--to", "end", metavar="TIME", help="End. Default: now, or the end of the files.")
 @click.option("--files", type=_FILES, metavar="DIR", help="Read OTLP JSON files, also compressed.")
 @click.option("--baseline-files", type=_FILES, metavar="DIR", help="Add these healthy files to the baseline.")
-@click.option("--jaeger", metavar="URL", help="Read the traces of this Jaeger. Default: that of sightline.yaml.")
+@click.option("--jaeger", metavar="URL", help="Jaeger query URL. Default: `jaeger` in sightline.yaml.")
 @click.option("--source", type=click.Choice(["local", "datadog"]),
-              help="Default: the project's Jaeger, else datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
+              help="Default: Jaeger if configured; datadog if DD_SITE or DD_HOST is set; else local.")  # fmt: skip
 @click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),
               help="Default: text. markdown has a timeline.")  # fmt: skip
 @click.option("--json", "as_json", is_flag=True, help="Print JSON; with --watch, one line for each message.")
@@ -56,7 +56,7 @@ _STATE = Path(".run/watch")
 @click.option("--state", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
               help=f"Keep the open incidents in this folder. Default: {_STATE}.")  # fmt: skip
 @click.option("--interval", "interval_s", type=DurationOption(1, "day"),
-              help="Time between polls. Default: 30s; 15s for Alertmanager, 5s for the local backend.")  # fmt: skip
+              help="Time between polls. Default: 30s (Datadog), 15s (Alertmanager), 5s (local).")  # fmt: skip
 @click.option("--listen", metavar="HOST:PORT", help="Serve the health checks /healthz and /livez.")
 def main(
     *,

@@ -9,7 +9,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_core.project.discovery import find_valid_project
 from sightline_core.project.model import Environment, Project
-from sightline_core.project.spec import SlosSpec
 from sightline_slo.commands._options import parse_variables
 from sightline_slo.commands._slo_selection import Selection, contains, declare
 from sightline_slo.model import Backend, Slo
@@ -91,20 +90,13 @@ def compile_selected(selection: Selection, env: Environment | None, console: Con
 def _compile_parts(selection: Selection, project: Project, env: Environment) -> list[Slo]:
     """Return the SLOs of the selected files. An error in another file does not stop them."""
     # Loaded here, because the status of SLOs in Datadog needs no compiler.
-    from sightline_slo.project_parts import compile_slo_part
+    from sightline_slo.project_parts import compile_prometheus_slos
 
     def is_selected(span: Span | None) -> bool:
         return span is None or not selection.specs or any(contains(spec, span.file) for spec in selection.specs)
 
     env = replace(env, variables={**env.variables, **parse_variables(selection.variables)})
-    slos: list[Slo] = []
-    for part in env.parts:
-        if part.is_for_prometheus and isinstance(part.spec, SlosSpec):
-            result = compile_slo_part(part.path, part.spec, env, project.file.parent)
-            if any(finding.is_error and is_selected(finding.span) for finding in result.findings):
-                raise SightlineError("the specs have errors", where=str(part.path), help="run `sightline check`")
-            slos += [slo for slo in result.slos if Backend.PROMETHEUS in slo.sli and is_selected(slo.places.slo)]
-    return slos
+    return compile_prometheus_slos(env, project.file.parent, is_selected)
 
 
 def _compile_project(selection: Selection, project: Project, console: Console) -> list[Slo]:

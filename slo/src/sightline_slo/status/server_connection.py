@@ -2,7 +2,8 @@
 
 import os
 from base64 import b64encode
-from typing import NamedTuple
+from collections.abc import Callable
+from typing import Any, NamedTuple
 from urllib.parse import unquote, urlsplit, urlunsplit
 
 from sightline_core.errors import SightlineError
@@ -67,6 +68,16 @@ class ServerConnection:
     def get(self, path: str) -> Response:
         """Return the response, with any status. Raises `NoAnswerError` without one."""
         return self._http.request("GET", self.address + path, headers=self._headers)
+
+    def get_json[Parsed](self, path: str, parse: Callable[[Any], Parsed]) -> Parsed:
+        """Return a parsed answer. Raises a `SightlineError` for a refusal, and for an answer that `parse` rejects."""
+        response = self.get(path)
+        if not response.ok:
+            raise self.make_refusal(path, response)
+        try:
+            return parse(response.json())
+        except (ValueError, KeyError, TypeError, AttributeError) as error:
+            raise self.make_wrong_server_error(path) from error
 
     def post_form(self, path: str, form: bytes) -> Response:
         """Like `get`, with an encoded form."""

@@ -25,7 +25,7 @@ def check_causes(environments: Sequence[CompiledEnvironment], period: tuple[int,
     for server, same in group_by(environments, lambda compiled: compiled.environment.jaeger).items():
         if server is None:
             if any(compiled.environment.alertmanagers for compiled in same):
-                yield Verdict("failed", "jaeger", "none is named, so the watcher cannot find causes", NAME_JAEGER)
+                yield Verdict("failed", "jaeger", "not configured, so the watcher cannot find causes", NAME_JAEGER)
             continue
         slos = [slo for compiled in same for slo in compiled.prometheus_slos]
         try:

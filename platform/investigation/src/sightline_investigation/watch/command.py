@@ -286,7 +286,7 @@ def select_pages(tags: Sequence[str], choice: Choice, jaeger: str | None) -> Pag
     stacks = [open_stack(choice.project, env, jaeger) for env in choice.environments if env.alertmanagers]
     if not stacks:
         why = "the watcher follows the alerts of a project's Alertmanager"
-        raise SightlineError("no Alertmanager is named", why=why, help=NAME_ALERTMANAGER)
+        raise SightlineError("Alertmanager is not configured", why=why, help=NAME_ALERTMANAGER)
     return PageSelection(stacks, tags)
 
 

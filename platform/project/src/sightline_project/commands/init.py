@@ -69,9 +69,12 @@ _FORMS = {
 @click.option("--combine", is_flag=True, help="Let one monitor page for all paging windows of an SLO.")
 @click.option("--operation", metavar="NAME", help="The name of the entry spans. Default: as found, else a guess.")
 @click.option("--prometheus", metavar="URL", default="", help="Start a project for this Prometheus instead of Datadog.")
-@click.option("--jaeger", metavar="URL", help="With --prometheus: the Jaeger in which `investigate` finds causes.")
+@click.option("--jaeger", metavar="URL", help="Jaeger query URL, for `investigate`. Requires --prometheus.")
 @click.option(
-    "--alertmanager", multiple=True, metavar="URL", help="With --prometheus: its Alertmanager. Repeat it for replicas."
+    "--alertmanager",
+    multiple=True,
+    metavar="URL",
+    help="Alertmanager URL, once for each replica. Requires --prometheus.",
 )
 @click.option("--name", help="The project's name. Default: that of its only service, or of the repository.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
@@ -186,7 +189,7 @@ def _is_for_prometheus(project: Project | None, url: str, answers: dict[str, Any
     slos = find_folder(project, "slos") if project else None
     for option in ("jaeger", "alertmanager"):
         if answers[option] and project is not None:
-            raise click.UsageError(f"--{option} only starts a project; set `{option}` in {project.file}")
+            raise click.UsageError(f"--{option} is only for a new project; set `{option}` in {project.file}")
         if answers[option] and not url:
             raise click.UsageError(f"--{option} needs --prometheus")
     if (

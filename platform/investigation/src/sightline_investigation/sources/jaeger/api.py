@@ -20,19 +20,13 @@ _EPOCH = datetime.fromtimestamp(0, UTC)
 class JaegerApi:
     """Jaeger's query service. Its methods raise a `SightlineError` if it does not answer, refuses, or is no Jaeger."""
 
-    def __init__(self, server: PrometheusServer, option: str = JAEGER.field, timeout_s: float = TIMEOUT_S) -> None:
-        self._connection = ServerConnection(JAEGER, server, option, timeout_s, _MAX_ANSWER_BYTES)
+    def __init__(self, server: PrometheusServer, option: str = JAEGER.field) -> None:
+        self._connection = ServerConnection(JAEGER, server, option, TIMEOUT_S, _MAX_ANSWER_BYTES)
         self.address = self._connection.address
 
     def list_services(self) -> list[str]:
         """Return the services that have had traces."""
-        response = self._connection.get(_SERVICES)
-        if not response.ok:
-            raise self._connection.make_refusal(_SERVICES, response)
-        try:
-            return sorted(map(str, response.json().get("services") or ()))
-        except (ValueError, AttributeError, TypeError) as error:
-            raise self._connection.make_wrong_server_error(_SERVICES) from error
+        return self._connection.get_json(_SERVICES, lambda answer: sorted(map(str, answer.get("services") or ())))
 
     def search(self, service: str, time: Window, limit: int) -> bytes | None:
         """Return at most `limit` whole traces in which a span of the service begins in a time; None if there is none.

@@ -1,9 +1,10 @@
 """Chooses the times to search: the episodes in question, and healthy time before them."""
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from sightline_datadog.evaluate.intervals import merge
 from sightline_investigation.episode_choice import list_candidates
 from sightline_investigation.history import BASELINE_MS, History, subtract
 from sightline_investigation.model import Question, Window
@@ -73,16 +74,6 @@ def _keep_last(parts: Sequence[Window], length: int) -> Iterator[Window]:
         length -= part.end - part.start
 
 
-def _merge(windows: Iterable[Window]) -> list[Window]:
-    merged: list[Window] = []
-    for window in sorted(windows, key=lambda window: window.start):
-        if merged and window.start <= merged[-1].end:
-            merged[-1] = Window(merged[-1].start, max(merged[-1].end, window.end))
-        else:
-            merged.append(window)
-    return merged
-
-
 def _divide(whole: Window, count: int) -> list[Window]:
     bounds = [whole.start + (whole.end - whole.start) * number // count for number in range(count + 1)]
     return [Window(*pair) for pair in pairwise(bounds)]
@@ -94,7 +85,7 @@ def list_strata(slices: Sequence[Window], history: History, start: int | None) -
     ordered = sorted(slices, key=lambda part: part.start)
     cuts |= {later.start for earlier, later in pairwise(ordered) if abs(earlier.seconds - later.seconds) > 1}
     strata = []
-    for whole in _merge(ordered):
-        inner = sorted(at for at in cuts if at is not None and whole.start < at < whole.end)
-        strata += [Window(*pair) for pair in pairwise([whole.start, *inner, whole.end])]
+    for first, end in merge((part.start, part.end) for part in ordered):
+        inner = sorted(at for at in cuts if at is not None and first < at < end)
+        strata += [Window(*pair) for pair in pairwise([first, *inner, end])]
     return strata

@@ -5,12 +5,11 @@ from dataclasses import dataclass
 
 from sightline_core.errors import SightlineError
 from sightline_core.project.model import Environment, Project
-from sightline_core.project.spec import SlosSpec
-from sightline_investigation.sources.jaeger.api import JAEGER, NAME_JAEGER, JaegerApi
+from sightline_investigation.sources.jaeger.api import NAME_JAEGER, JaegerApi
 from sightline_investigation.sources.prometheus.alertmanager import AlertmanagerApi
 from sightline_investigation.sources.prometheus.slos import is_in_environment
-from sightline_slo.model import Backend, Slo
-from sightline_slo.project_parts import compile_slo_part
+from sightline_slo.model import Slo
+from sightline_slo.project_parts import compile_prometheus_slos
 from sightline_slo.status.prometheus_api import IN_PROJECT, PrometheusApi
 from sightline_slo.status.server_connection import choose_named
 
@@ -44,29 +43,20 @@ def open_stack(project: Project | None, env: Environment | None, url: str | None
     if url:
         jaeger = JaegerApi(choose_named(url, named), "--jaeger")
     elif named:
-        jaeger = JaegerApi(named, JAEGER.field)
+        jaeger = JaegerApi(named)
     else:
-        raise SightlineError("no Jaeger is named", why="causes are found in its traces", help=NAME_JAEGER)
+        raise SightlineError("Jaeger is not configured", why="finding a cause requires traces", help=NAME_JAEGER)
     if project is None or env is None:
         return Stack(jaeger)
+    slos = compile_prometheus_slos(env, project.file.parent)
+    # The counters of all requests come before those of some routes.
+    slos.sort(key=lambda slo: bool(slo.requests and slo.requests.included))
     return Stack(
         jaeger,
         PrometheusApi(env.prometheus, IN_PROJECT, _PROMETHEUS_TIMEOUT_S) if env.prometheus else None,
         [AlertmanagerApi(replica) for replica in env.alertmanagers],
-        _compile_slos(project, env),
+        slos,
         env.name,
         env.variables.get("env", ""),
         env.is_alone,
     )
-
-
-def _compile_slos(project: Project, env: Environment) -> list[Slo]:
-    slos: list[Slo] = []
-    for part in env.parts:
-        if part.is_for_prometheus and isinstance(part.spec, SlosSpec):
-            compiled = compile_slo_part(part.path, part.spec, env, project.file.parent)
-            if compiled.broken:
-                raise SightlineError("the specs have errors", where=str(part.path), help="run `sightline check`")
-            slos += [slo for slo in compiled.slos if Backend.PROMETHEUS in slo.sli]
-    # The counters of all requests come before those of some routes.
-    return sorted(slos, key=lambda slo: bool(slo.requests and slo.requests.included))

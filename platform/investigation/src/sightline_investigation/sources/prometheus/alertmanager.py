@@ -1,6 +1,6 @@
 """Reads the alerts of all replicas of an Alertmanager, by its `api/v2/openapi.yaml`. Nothing is ever written."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -38,27 +38,20 @@ class Listing:
 class AlertmanagerApi:
     """One replica. Its methods raise a `SightlineError` if it does not answer, refuses, or is no Alertmanager."""
 
-    def __init__(self, server: PrometheusServer, timeout_s: float = TIMEOUT_S) -> None:
-        self._connection = ServerConnection(ALERTMANAGER, server, ALERTMANAGER.field, timeout_s)
+    def __init__(self, server: PrometheusServer) -> None:
+        self._connection = ServerConnection(ALERTMANAGER, server, ALERTMANAGER.field, TIMEOUT_S)
         self.address = self._connection.address
         self.link = f"{self._connection.public_address}/#/alerts"
 
     def list_alerts(self) -> list[FiringAlert]:
         """Return its alerts. It keeps them only in memory, so there are none after a restart."""
-        return self._get("/api/v2/alerts", lambda listed: [_read_alert(alert) for alert in _require_list(listed)])
+        return self._connection.get_json(
+            "/api/v2/alerts", lambda listed: [_read_alert(alert) for alert in _require_list(listed)]
+        )
 
     def read_start(self) -> int:
         """Return when it was started."""
-        return self._get("/api/v2/status", lambda status: _read_time(status["uptime"]))
-
-    def _get[Parsed](self, path: str, parse: Callable[[Any], Parsed]) -> Parsed:
-        response = self._connection.get(path)
-        if not response.ok:
-            raise self._connection.make_refusal(path, response)
-        try:
-            return parse(response.json())
-        except (ValueError, KeyError, TypeError, AttributeError) as error:
-            raise self._connection.make_wrong_server_error(path) from error
+        return self._connection.get_json("/api/v2/status", lambda status: _read_time(status["uptime"]))
 
 
 def list_all(replicas: Sequence[AlertmanagerApi]) -> Listing:

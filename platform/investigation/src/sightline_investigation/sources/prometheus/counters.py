@@ -101,7 +101,7 @@ def _matches(resource: str, patterns: Iterable[str]) -> bool:
 
 
 def read_counters(api: PrometheusApi, slos: Sequence[Slo], question: Question, end: int, now: int) -> list[Counter]:
-    """Return, for each service and measure, the counter of the first SLO that has had events, from two hours back.
+    """Return, for each service and measure, the counter of the first SLO that has one, if it has events in two hours.
 
     Raises:
         SightlineError: Prometheus has not answered a query.

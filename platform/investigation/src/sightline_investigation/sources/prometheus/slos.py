@@ -9,7 +9,7 @@ from sightline_slo.model import Backend, Severity, Slo
 
 ID_LABELS = ("sloth_id", "slo")
 """The labels with an SLO's key. Sloth's alerts may also have a user's label `slo`."""
-_ENV_LABELS = (ENV_LABEL, "env", "environment")
+_ENV_LABELS = ("env", "environment")
 _BUCKET = re.compile(r"""_(milliseconds|seconds)_bucket\s*\{[^}]*\ble\s*=~?\s*["'](\d+(?:\.\d+)?)""")
 
 
