@@ -129,6 +129,19 @@ def test_traces_weigh_what_prometheus_counts(good, failed, expected):
     assert (weights[traced[0].trace], weights[traced[-1].trace]) == pytest.approx(expected)
 
 
+@pytest.mark.parametrize(
+    ("fields", "resource", "expected"),
+    [
+        ("routes: ['/a/[id]']", "GET /a/[id]", True),
+        ("routes: ['/a/[id]']", "GET /a/i", False),
+        ("routes: ['/a/*']", "GET /a/b", True),
+        ("exclude_routes: [/health]", "GET /health", False),
+    ],
+)
+def test_a_counter_has_the_requests_of_its_routes(fields, resource, expected):
+    assert outage(f"{{otel: {{{fields}}}}}").includes(resource) is expected
+
+
 def test_the_traces_of_a_quiet_callee_do_not_distort_its_caller():
     quiet = replace(counter([10] * 72, [0] * 72), slo=compile_slo("{otel: {service: pay}}"))
     traced = [*requests(120, 0, service="pay"), *requests(228, 0)]

@@ -97,7 +97,9 @@ class Counter:
 
 
 def _matches(resource: str, patterns: Iterable[str]) -> bool:
-    return any(fnmatchcase(name, pattern) for pattern in patterns for name in (resource, resource.rpartition(" ")[2]))
+    """Brackets are text, as in the route `/orders/[id]`."""
+    names = (resource, resource.rpartition(" ")[2])
+    return any(fnmatchcase(name, pattern.replace("[", "[[]")) for pattern in patterns for name in names)
 
 
 def read_counters(api: PrometheusApi, slos: Sequence[Slo], question: Question, end: int, now: int) -> list[Counter]:
