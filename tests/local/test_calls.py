@@ -1,7 +1,6 @@
 """The map, the page of a service and the analysis agree on what a call is."""
 
 import json
-from contextlib import closing
 
 import duckdb
 import pytest
@@ -10,6 +9,7 @@ from sightline_investigation.spans.calls import STATEMENT
 from sightline_investigation.spans.duckdb_tables import Database, open_scratch
 from sightline_investigation.spans.sample import leave_out, load_sample
 from sightline_local import reads
+from sightline_local.reads.investigation import open_input
 from tests.local.kit import NOW
 from tests.local.test_reads import write
 
@@ -50,8 +50,7 @@ def write_requests(store, requests):
 
 
 def query_sample(store, sql):
-    with closing(store.cursor()) as cursor, open_scratch("200MB") as scratch:
-        cursor.execute("CREATE TEMP VIEW input_spans AS SELECT *, false AS reference FROM spans")
+    with open_input(store) as cursor, open_scratch("200MB") as scratch:
         leave_out(Database(cursor), ())
         load_sample(Database(cursor, {"env": "", "since": 0, "start": 0, "end": NOW * 10**9}), Database(scratch))
         return scratch.execute(sql).fetchall()
