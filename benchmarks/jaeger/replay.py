@@ -39,9 +39,9 @@ from sightline_investigation.sources.prometheus.slos import read_symptom
 from sightline_investigation.spans import analysis
 from sightline_investigation.spans.duckdb_tables import open_scratch
 from sightline_investigation.watch import incidents
+from sightline_investigation.watch.jaeger_watcher import JaegerSource
 from sightline_investigation.watch.messages import describe_incident
 from sightline_investigation.watch.model import State
-from sightline_investigation.watch.sources import JaegerSource
 from tests.support.servers.jaeger import Jaeger
 from tests.support.servers.prometheus import Prometheus
 

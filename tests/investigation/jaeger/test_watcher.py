@@ -14,8 +14,8 @@ from sightline_core.project.discovery import find_project
 from sightline_investigation.model import Question
 from sightline_investigation.sources.jaeger.questions import answer
 from sightline_investigation.sources.jaeger.stack import open_stack
+from sightline_investigation.watch.jaeger_watcher import PageSelection
 from sightline_investigation.watch.model import State
-from sightline_investigation.watch.watcher import follow_alertmanager
 from tests.investigation.jaeger.recorded import RecordedJaeger, count_requests, find_times, list_traces, read_recording
 from tests.project.prometheus.test_pages import sightline
 from tests.support.servers.alertmanager import Alertmanager
@@ -67,9 +67,8 @@ class World(SimpleNamespace):
     def start_watcher(self, state=None, tags=()):
         project = find_project(self.folder)
         self.stack = open_stack(project, project.environments[0], None)
-        self.watcher = follow_alertmanager(
-            [self.stack], tags, state or State(), self.warnings.append, lambda _note: None
-        )
+        selection = PageSelection([self.stack], tags)
+        self.watcher = selection.connect(state or State(), self.warnings.append, lambda _note: None)
 
     def poll(self, times=2):
         messages = []

@@ -4,6 +4,7 @@ import os
 import time
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
@@ -21,6 +22,10 @@ from sightline_investigation.output.json_fields import to_fields
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
 from sightline_investigation.sources.choice import choose_server
+
+if TYPE_CHECKING:
+    from sightline_investigation.watch.jaeger_watcher import PageSelection
+    from sightline_investigation.watch.monitors import Selection
 
 __all__ = ["main", "parse_time"]
 
@@ -140,12 +145,13 @@ def main(
         project.select(env)  # raises with the names of its environments
     if watch:
         from sightline_investigation.watch import command
-        from sightline_investigation.watch.monitors import Selection
 
         options = command.WatchOptions(urls, event, state or _STATE, interval_s, listen)
-        selection: command.PageSelection | Selection
+        selection: PageSelection | Selection
         if reads_jaeger:
-            selection = command.select_pages(tags, choice, jaeger)
+            from sightline_investigation.watch.jaeger_watcher import select_pages
+
+            selection = select_pages(tags, choice, jaeger)
         else:
             selection = command.select_monitors(tags, choice, tag if env else "")
         command.watch(options, source, selection, os.environ, console, as_json=as_json or form == "json")

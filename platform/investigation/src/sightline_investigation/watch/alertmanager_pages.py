@@ -89,9 +89,11 @@ class AlertmanagerPages:
                 # An alert also ends when its service stops counting, or its rules are removed.
                 status = OK if rules.measured.issuperset(list_keys(stack, [row.alert])) else _NO_DATA
             yield _build_state(row.alert.monitor, row.alert.name, row.alert.group, status, row.fired_at)
-        for slo in stack.slos if rules else ():
+        if rules is None:
+            return
+        for slo in stack.slos:
             name = slo.key if stack.is_alone else f"{slo.key} in {stack.name}"
-            yield _build_state(to_monitor_id(name), name, "*", OK if rules and slo.key in rules.measured else _NO_DATA)
+            yield _build_state(to_monitor_id(name), name, "*", OK if slo.key in rules.measured else _NO_DATA)
 
 
 def _check_jaegers(stacks: Sequence[Stack]) -> Iterator[str]:

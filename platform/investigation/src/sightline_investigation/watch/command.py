@@ -11,6 +11,7 @@ from dataclasses import asdict, dataclass, field
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
@@ -28,8 +29,6 @@ from sightline_datadog.ownership import tag_value
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
-from sightline_investigation.sources.jaeger.stack import Stack, open_stack
-from sightline_investigation.sources.prometheus.alertmanager import NAME_ALERTMANAGER
 from sightline_investigation.watch.incidents import describe_error
 from sightline_investigation.watch.messages import format_body
 from sightline_investigation.watch.model import Message, State
@@ -37,7 +36,10 @@ from sightline_investigation.watch.monitors import Selection
 from sightline_investigation.watch.outbox import Sender
 from sightline_investigation.watch.receivers import Receiver, open_events, open_url
 from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder
-from sightline_investigation.watch.watcher import Watcher, connect, follow_alertmanager
+from sightline_investigation.watch.watcher import Watcher, connect
+
+if TYPE_CHECKING:
+    from sightline_investigation.watch.jaeger_watcher import PageSelection
 
 NOTIFY_VARIABLE = "SIGHTLINE_NOTIFY_URL"
 _INTERVALS_S = {"datadog": 30.0, "local": 5.0, "jaeger": 15.0}
@@ -55,21 +57,6 @@ class WatchOptions:
     state: Path
     interval_s: float | None
     listen: str | None
-
-
-@dataclass(frozen=True, slots=True)
-class PageSelection:
-    """The alerts to watch in Alertmanager: the pages of some environments, or their alerts with all `tags`."""
-
-    stacks: Sequence[Stack]
-    tags: Sequence[str]
-
-    @property
-    def description(self) -> str:
-        """Which they are."""
-        if self.tags:
-            return f"the alerts with {', '.join(self.tags)}"
-        return f"the pages of {count_of(sum(len(stack.slos) for stack in self.stacks), 'SLO')}"
 
 
 @dataclass(slots=True)
@@ -202,12 +189,15 @@ def watch(
     Raises:
         SightlineError: an option, the keys or the state cannot be used.
     """
-    if isinstance(selection, PageSelection):
-        kind = "jaeger"
-        host = selection.stacks[0].alertmanagers[0].address
-    else:
+    open_watcher: Callable[..., Watcher]
+    if isinstance(selection, Selection):
         kind, target = choose_server(source, environ)
         host = without_credentials(target.host)
+        open_watcher = partial(connect, environ, source=kind, select=selection)
+    else:
+        kind = "jaeger"
+        host = selection.host
+        open_watcher = selection.connect
     receivers = open_receivers(options.urls, source, environ, event=options.event)
     printer = partial(_print, console, as_json=as_json, is_only_receiver=not receivers)
     receivers.insert(0, Receiver("stdout", "stdout", printer))
@@ -218,10 +208,7 @@ def watch(
         everyone = {receiver.id for receiver in receivers}
         if dropped := sum(queued.delivered >= everyone for queued in state.outbox):
             console.warn(f"dropped {dropped} of the messages, which waited for a receiver that is no longer given")
-        if isinstance(selection, PageSelection):
-            watcher = follow_alertmanager(selection.stacks, selection.tags, state, console.warn, console.note)
-        else:
-            watcher = connect(environ, source=kind, select=selection, state=state, warn=console.warn, note=console.note)
+        watcher = open_watcher(state=state, warn=console.warn, note=console.note)
         if watcher.transport:
             watcher.transport.searches = folder.load(SEARCHES, list[float])
             watcher.transport.save = partial(folder.save, SEARCHES)
@@ -275,19 +262,6 @@ def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
         return Selection(env=env)
     project_tags = tuple(f"sightline_project:{tag_value(owner)}" for owner in owners)
     return Selection(project_tags, description=f"the paging monitors of {', '.join(owners)}")
-
-
-def select_pages(tags: Sequence[str], choice: Choice, jaeger: str | None) -> PageSelection:
-    """Return the alerts of the chosen environments that have an Alertmanager.
-
-    Raises:
-        SightlineError: none has, or as in `open_stack`.
-    """
-    stacks = [open_stack(choice.project, env, jaeger) for env in choice.environments if env.alertmanagers]
-    if not stacks:
-        why = "the watcher follows the alerts of a project's Alertmanager"
-        raise SightlineError("Alertmanager is not configured", why=why, help=NAME_ALERTMANAGER)
-    return PageSelection(stacks, tags)
 
 
 def _load_state(folder: StateFolder, host: str) -> State:

@@ -17,7 +17,7 @@ from sightline_investigation.watch.faults import is_earlier_fault, is_later_faul
 from sightline_investigation.watch.messages import describe_end, describe_incident
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Message, QueuedMessage, State, TrackedAlert
 from sightline_investigation.watch.seen_alerts import is_unseen, list_seen
-from sightline_investigation.watch.sources import DatadogSource, JaegerSource
+from sightline_investigation.watch.sources import CauseSource
 
 _MINUTE = 60_000
 _SAME_INCIDENT_MS = 60 * _MINUTE
@@ -39,7 +39,7 @@ class Tracker:
     """Changes `state`, and puts its messages into the outbox."""
 
     state: State
-    source: DatadogSource | JaegerSource
+    source: CauseSource
     warn: Callable[[str], None]
 
     def find_new(self, groups: Mapping[Key, GroupState]) -> list[GroupState]:

@@ -1,9 +1,9 @@
-"""Where the watcher gets causes: from Datadog's trace metrics, or from the spans of the local backend or of Jaeger."""
+"""Where the watcher gets causes: from Datadog's trace metrics, or from the spans of the local backend."""
 
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from typing import ClassVar
+from typing import ClassVar, Protocol
 
 import msgspec
 
@@ -17,10 +17,33 @@ from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.investigation import add_context, explain
 from sightline_investigation.sources.datadog.kpis import read_losses
-from sightline_investigation.sources.jaeger import investigation as jaeger
-from sightline_investigation.sources.jaeger.pages import list_keys
-from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.local import resolve_links
+
+
+class CauseSource(Protocol):
+    """The telemetry that explains alerts."""
+
+    delay_ms: ClassVar[int]
+    """From an alert until the data covers it."""
+    retry_ms: ClassVar[int]
+    """Until there is new data to compare."""
+    patience_ms: ClassVar[int]
+    """How long a doubtful answer may delay the first message."""
+
+    def explain(self, alerts: Sequence[Alert], env: str, now: int) -> list[Group]:
+        """Group alerts by their cause. Raises a `SightlineError` if the telemetry cannot be read."""
+
+    def complete(self, report: Report) -> Report:
+        """Return a report with what only a message needs."""
+
+    def add_losses(self, report: Report, kpis: Sequence[str]) -> Report:
+        """Return a report with what is known of these KPIs."""
+
+    def list_deployments(self, env: str, services: Sequence[str], window: Window) -> list[Event]:
+        """Return the known deployments and changes of services."""
+
+    def link_monitor(self, monitor: int) -> str:
+        """Return the address of an alert's page; empty if it is not known."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,11 +53,9 @@ class DatadogSource:
     transport: Transport
     app: str
     delay_ms: ClassVar[int] = 90_000
-    """From an alert until the data covers it: the analysis leaves out the last 60 to 90 seconds."""
+    """The analysis leaves out the last 60 to 90 seconds."""
     retry_ms: ClassVar[int] = 30_000
-    """Until there is another point to compare."""
     patience_ms: ClassVar[int] = 90_000
-    """How long a doubtful answer may delay the first message."""
     incomplete_ms: ClassVar[int] = 0
     """The end of a report's window in which points of KPIs may still be on their way."""
 
@@ -90,48 +111,3 @@ class LocalSource(DatadogSource):
     def link_monitor(self, monitor: int) -> str:
         """Return the address of a monitor's page in the console."""
         return f"{self.app}/#/monitors/{monitor}"
-
-
-@dataclass(frozen=True, slots=True)
-class JaegerSource:
-    """Compares the traces of some environments. It has the members of `DatadogSource`, and no KPIs or deployments."""
-
-    stacks: Sequence[Stack]
-    delay_ms: ClassVar[int] = jaeger.ARRIVAL_MS
-    retry_ms: ClassVar[int] = 30_000
-    patience_ms: ClassVar[int] = 60_000
-
-    def explain(self, alerts: Sequence[Alert], env: str, now: int) -> list[Group]:
-        """Group alerts by their cause.
-
-        Raises:
-            SightlineError: Jaeger does not answer, and Prometheus tells no impact either.
-        """
-        stack = next((stack for stack in self.stacks if stack.env == env), None)
-        if stack is None:
-            raise SightlineError(f"the environment `{env}` is no longer watched")
-        slos = list_keys(stack, alerts)
-        try:
-            return jaeger.explain(stack, alerts, now, slos)
-        except SightlineError as error:
-            report = jaeger.count_impact(stack, alerts, now, slos, error.describe())
-            if report is None:
-                raise
-            return [Group(tuple(range(len(alerts))), report)]
-
-    def complete(self, report: Report) -> Report:
-        """Return the report, which is complete."""
-        return report
-
-    def add_losses(self, report: Report, kpis: Sequence[str]) -> Report:  # noqa: ARG002
-        """Return the report."""
-        return report
-
-    def list_deployments(self, env: str, services: Sequence[str], window: Window) -> list[Event]:  # noqa: ARG002
-        """Return nothing."""
-        return []
-
-    def link_monitor(self, monitor: int) -> str:  # noqa: ARG002
-        """Return the address of Alertmanager's alerts, if all environments have the same."""
-        links = {first.link for stack in self.stacks for first in stack.alertmanagers[:1]}
-        return links.pop() if len(links) == 1 else ""

@@ -14,14 +14,12 @@ from sightline_investigation.alert_groups import Alert
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.sources.datadog.api import TIMEOUT_S
-from sightline_investigation.sources.jaeger.stack import Stack
 from sightline_investigation.sources.local import TIMEOUT_S as LOCAL_TIMEOUT_S
-from sightline_investigation.watch.alertmanager_pages import AlertmanagerPages
 from sightline_investigation.watch.incidents import Tracker
 from sightline_investigation.watch.model import Key, Message, State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.request_limits import LimitedTransport
-from sightline_investigation.watch.sources import DatadogSource, JaegerSource, LocalSource
+from sightline_investigation.watch.sources import DatadogSource, LocalSource
 
 
 class AlertFeed(Protocol):
@@ -98,14 +96,3 @@ def connect(
     selection = select if isinstance(select, Selection) else Selection(matches=select)
     monitors = MonitorReader(transport, selection, target.local)
     return Watcher(transport, monitors, Tracker(state or State(), causes, warn), note)
-
-
-def follow_alertmanager(
-    stacks: Sequence[Stack],
-    tags: Sequence[str],
-    state: State,
-    warn: Callable[[str], None],
-    note: Callable[[str], None],
-) -> Watcher:
-    """Return a watcher of the pages of some environments; with `tags`, of their alerts with all these labels."""
-    return Watcher(None, AlertmanagerPages(stacks, state, tags), Tracker(state, JaegerSource(stacks), warn), note)
